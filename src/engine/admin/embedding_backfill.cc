@@ -16,6 +16,8 @@
 #include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
 #include "storage/table/mutation_builder.h"
+#include "storage/table/named_constraints.h"
+#include "storage/table/schemaless_row.h"
 #include "txn/commit/protection.h"
 #include "txn/write/callers_function.h"
 #include "txn/write/progress_counter.h"
@@ -27,23 +29,32 @@ namespace {
 constexpr std::uint64_t kVectorCacheBytes = std::uint64_t{64} << 20;
 constexpr std::size_t kRefusedRowsListed = 1'000;
 
+/// `name` is a node type, or a label in a schemaless graph.
+bool has_vectors_of(const schema::NodeType& type, const std::string& name) {
+  return (type.is_schemaless || type.name == name) && !table::embeds_for(type, {&name, 1}).empty();
+}
+
 Result<std::vector<const schema::NodeType*>> types_to_backfill(
     const schema::Schema& schema, const std::vector<std::string>& names) {
+  const char* const remedy = schema.is_schemaless()
+                                 ? "create a vector index with the setting `embed.source`"
+                                 : "add one, such as: embedding: Vector(768)? @embed(\"text\")";
   for (const std::string& name : names) {
-    const schema::NodeType* const type = schema.node_type(name);
-    if (type != nullptr && !type->embeds.empty()) continue;
+    const auto has_it = [&](const schema::NodeType& type) { return has_vectors_of(type, name); };
+    if (std::ranges::any_of(schema.node_types(), has_it)) continue;
     return Error(ErrorCode::bad_request,
-                 fmt::format("the schema has no node type \"{}\" with an @embed property", name))
-        .with("type", name);
+                 fmt::format("no node type or label \"{}\" has a computed vector", name))
+        .with("type", name)
+        .with("remedy", remedy);
   }
   std::vector<const schema::NodeType*> types;
   for (const schema::NodeType& type : schema.node_types()) {
-    if (!type.embeds.empty() && (names.empty() || std::ranges::count(names, type.name) > 0))
+    const auto is_own = [&](const std::string& name) { return has_vectors_of(type, name); };
+    if (!type.embeds.empty() && (names.empty() || std::ranges::any_of(names, is_own)))
       types.push_back(&type);
   }
   if (!types.empty()) return types;
-  return Error(ErrorCode::bad_request, "the schema has no @embed property")
-      .with("remedy", "add one, such as: embedding: Vector(768)? @embed(\"text\")");
+  return Error(ErrorCode::bad_request, "the graph has no computed vector").with("remedy", remedy);
 }
 
 class Backfill {
@@ -103,10 +114,20 @@ class Backfill {
 
   bool needs_update(const schema::NodeType& type, const schema::Embed& embed,
                     const table::RowImage& row) const {
-    const auto* const text = row.values[embed.source].as<std::string>();
-    const bool has_text = text != nullptr && !text->empty();
-    if (row.values[embed.property].is_null()) return has_text;
-    return options_.all && (has_text || type.properties[embed.property].type.nullable);
+    const bool has_text =
+        table::embeddable_text(table::value_of_member(row.values, embed.text())) != nullptr;
+    if (table::value_of_member(row.values, embed.vector()).is_null()) return has_text;
+    return options_.all &&
+           (has_text || type.is_schemaless || type.properties[embed.property].type.nullable);
+  }
+
+  table::Embeds due_embeds(const schema::NodeType& type, const table::RowImage& row) const {
+    if (type.is_schemaless && !options_.types.empty() &&
+        !table::has_label_or_type(row, options_.types))
+      return {};
+    table::Embeds embeds = table::embeds_of(type, row);
+    std::erase_if(embeds, [&](const auto* embed) { return !needs_update(type, *embed, row); });
+    return embeds;
   }
 
   Status scan_due(const table::Image& image, const schema::NodeType& type,
@@ -114,10 +135,7 @@ class Backfill {
     return image.scan(type.id, [&](const table::StoredRow& stored) -> Status {
       if (options_.cancellation && options_.cancellation->is_cancelled())
         return Error(ErrorCode::cancelled, "the backfill was cancelled");
-      const auto is_due = [&](const schema::Embed& embed) {
-        return needs_update(type, embed, stored.row);
-      };
-      return std::ranges::any_of(type.embeds, is_due) ? visit(stored.row.id) : Unit{};
+      return due_embeds(type, stored.row).empty() ? Status(Unit{}) : visit(stored.row.id);
     });
   }
 
@@ -148,28 +166,31 @@ class Backfill {
     if (type == nullptr) return table::BuiltChanges();  // dropped since the scan
     table::MutationBuilder builder(image, {hash_salt_});
     for (const std::string& id : ids_) {
-      BRAID_ASSIGN(const auto stored, image.row(table_id, id));
+      BRAID_ASSIGN(auto stored, image.row(table_id, id));
       if (!stored) continue;
       const std::size_t errors = pending_.errors.size();
-      for (const schema::Embed& embed : type->embeds) {
-        if (needs_update(*type, embed, stored->row))
-          BRAID_TRY(update(*type, embed, stored->row, builder));
-      }
+      for (const schema::Embed* const embed : due_embeds(*type, stored->row))
+        BRAID_TRY(update(*type, *embed, stored->row, builder));
       if (pending_.errors.size() > errors) pending_.rows += 1;
     }
     return std::move(builder).finish();
   }
 
-  Status update(const schema::NodeType& type, const schema::Embed& embed,
-                const table::RowImage& row, table::MutationBuilder& builder) {
-    const Value& text = row.values[embed.source];
-    const auto* const characters = text.as<std::string>();
+  Status update(const schema::NodeType& type, const schema::Embed& embed, table::RowImage& row,
+                table::MutationBuilder& builder) {
+    const Value& text = table::value_of_member(row.values, embed.text());
+    const std::string* const characters = table::embeddable_text(text);
     if (has_endpoint_failed_ && characters != nullptr &&
-        !vectors_->knows(*characters, embed.model,
-                         type.properties[embed.property].type.vector_size))
+        !vectors_->knows(*characters, embed.model, embed.dimensions))
       return Unit{};
-    auto vector = table::embedded_vector(type, embed, text, *vectors_);
-    if (vector) return builder.update(type.id, row.id, {{embed.property, *std::move(vector)}});
+    const auto vector = table::embedded_vector(type, embed, text, *vectors_);
+    if (vector) {
+      table::assign_member(row.values, embed.vector(), *vector);
+      const std::vector<std::string> named{
+          type.is_schemaless ? embed.vector_field : type.properties[embed.property].name};
+      return builder.update(type.id, row.id, {{embed.property, row.values[embed.property]}},
+                            &named);
+    }
     if (vector.error().reason() != ErrorReason::kTextRefused) return vector.error();
     pending_.errors.push_back(table::with_refused_row(vector.error(), type, embed, row.id));
     return Unit{};

@@ -127,10 +127,8 @@ class GraphqlCall {
     if (!result.receipt.key.empty()) {
       Value::Object extensions;
       add_receipt(extensions, result.receipt, options);
-      if (is_unavailable) {
-        json::set(extensions, "rows_unavailable", true);
-        json::set(extensions, "warnings", warnings);
-      }
+      if (is_unavailable) json::set(extensions, "rows_unavailable", true);
+      if (!warnings.empty()) json::set(extensions, "warnings", warnings);
       json::set(body, "extensions", std::move(extensions));
     }
     return body;

@@ -146,12 +146,15 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
                                     {"replayed", committed.replayed},
                                     {"graphs", std::move(graphs)}});
   Value::List results;
+  Value::List warnings;
   for (std::size_t i = 0; i < committed.returned.size(); ++i) {
     const QueryResult& returned = committed.returned[i];
     if (returned.rows_unavailable) {
       results.emplace_back(json::object({{"statement", std::uint64_t{i + 1}},
                                          {"rows_unavailable", true},
                                          {"warning", returned.warnings.back()}}));
+    } else {
+      warnings.insert(warnings.end(), returned.warnings.begin(), returned.warnings.end());
     }
     if (returned.columns.empty()) continue;
     Value::List rows;
@@ -160,6 +163,7 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
         json::object({{"statement", std::uint64_t{i + 1}}, {"rows", std::move(rows)}}));
   }
   if (!results.empty()) json::set(out, "results", std::move(results));
+  if (!warnings.empty()) json::set(out, "warnings", std::move(warnings));
   return out;
 }
 
@@ -207,7 +211,8 @@ void add_multi_graph_routes(Routes& routes) {
                         list(object("graphs", graph, "The branch and conditions of each graph")),
                         flag("all"), shape::branch()},
                        limit_fields()),
-       .response = join(spanning_update_shape(), {list(object("results", result))}),
+       .response =
+           join(spanning_update_shape(), {list(object("results", result)), list(text("warnings"))}),
        .handle = handle_multi_graph});
   routes.push_back(
       {.name = "multi_graph_recover",

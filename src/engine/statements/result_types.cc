@@ -119,7 +119,7 @@ TypedResult with_types(QueryResult rows, const Graph& graph, const QueryText& qu
                        const Parameters& parameters, std::string_view branch, Wrote what) {
   TypedResult out{std::move(rows)};
   if (query.language != Language::kCypher) {
-    if (out.result.rows_unavailable) out.warnings = out.result.warnings;
+    out.warnings = out.result.warnings;
     return out;
   }
   MutateOptions options;

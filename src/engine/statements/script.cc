@@ -12,6 +12,7 @@
 #include "base/util/error_reason.h"
 #include "base/util/utf8.h"
 #include "braid/statement.h"
+#include "engine/core/vector_warnings.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/language.h"
@@ -117,7 +118,8 @@ bool has_effect(const QueryText& query, const Receipt& receipt) {
 void add_receipt(Receipt& all, Receipt next) {
   for (const auto count :
        {&Receipt::nodes_inserted, &Receipt::nodes_updated, &Receipt::nodes_deleted,
-        &Receipt::edges_inserted, &Receipt::edges_updated, &Receipt::edges_deleted})
+        &Receipt::edges_inserted, &Receipt::edges_updated, &Receipt::edges_deleted,
+        &Receipt::vectors_missing, &Receipt::vectors_stale})
     next.*count += all.*count;
   next.results.insert(next.results.begin(), all.results.begin(), all.results.end());
   if (!next.commit) next.commit = all.commit;
@@ -277,7 +279,7 @@ Result<StatementResult> Script::execute_one(Graph& graph, const QueryText& query
     return graph.execute(prepared, parameters, options);
   }
   BRAID_ASSIGN(Receipt receipt, graph.mutate(query.text, parameters, options));
-  return StatementResult{std::move(receipt), {}};
+  return with_vector_warnings({std::move(receipt), {}});
 }
 
 Result<StatementResult> Script::execute(Graph& graph, const Parameters& parameters,

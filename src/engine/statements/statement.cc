@@ -4,6 +4,7 @@
 
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
+#include "engine/core/vector_warnings.h"
 #include "engine/statements/cursors.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_digest.h"
@@ -24,9 +25,11 @@ Result<QueryCursor> open_cursor(const std::shared_ptr<const engine::SnapshotCore
 Result<StatementResult> execute_identified(engine::GraphCore& core, const engine::QueryText& sent,
                                            const Parameters& parameters,
                                            const MutateOptions& options) {
-  return engine::write_identified(sent, [&](const engine::QueryText& query) {
-    return engine::execute_text(core, query, parameters, options);
-  });
+  return engine::write_identified(
+      sent, [&](const engine::QueryText& query) -> Result<StatementResult> {
+        BRAID_ASSIGN(StatementResult done, engine::execute_text(core, query, parameters, options));
+        return engine::with_vector_warnings(std::move(done));
+      });
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // apoc.refactor.mergeNodes.
+#include <algorithm>
 #include <set>
 #include <tuple>
 
@@ -86,8 +87,10 @@ class NodeMerger {
   /// row rule hides one of its edges.
   Status absorb(Element from, Element into, Clash usual) {
     BRAID_ASSIGN(Datum::Map properties, graph_.properties(from));
+    BRAID_ASSIGN(const std::vector<Computed> vectors, computed_vectors(properties, into));
     for (auto& [text, value] : properties) {
       BRAID_TRY(call_.budget.step(1 + rules_.size()));
+      if (std::ranges::count(vectors, text, &Computed::name) > 0) continue;
       BRAID_ASSIGN(const Datum present, graph_.property(into, text));
       BRAID_ASSIGN(const Clash clash, present.is_null() ? Clash::overwrite : clash_of(text, usual));
       if (clash == Clash::discard) continue;
@@ -97,7 +100,54 @@ class NodeMerger {
       runtime::GraphWriter::PropertyName name{text};
       BRAID_TRY(call_.writer().set_property(into, name, std::move(value), /*is_copied=*/true));
     }
+    for (const Computed& vector : vectors) BRAID_TRY(follow_text(vector, into));
     return call_.writer().remove_absorbed(from, into);
+  }
+
+  /// A computed vector of the surviving node, before it absorbs another.
+  struct Computed {
+    std::string name;
+    std::string source;
+    Datum own_text = {};
+    Datum other_text = {};
+    Datum other_vector = {};
+  };
+
+  Result<std::vector<Computed>> computed_vectors(const Datum::Map& absorbed, Element into) {
+    std::vector<Computed> found;
+    const schema::NodeType* const type = graph_.schema().node_type(graph_.table_of(into).type().id);
+    if (type == nullptr || type->embeds.empty()) return found;
+    BRAID_ASSIGN(const Names labels, call_.labels(into));
+    for (const schema::Embed& embed : type->embeds) {
+      Computed vector{embed.vector_field, embed.text_field};
+      if (!type->is_schemaless) {
+        vector = {type->properties[embed.property].name, type->properties[embed.source].name};
+      } else if (std::ranges::find_first_of(labels, embed.index->labels) == labels.end() ||
+                 std::ranges::count(found, vector.name, &Computed::name) > 0) {
+        continue;
+      }
+      BRAID_ASSIGN(vector.own_text, graph_.property(into, vector.source));
+      for (const auto& [name, value] : absorbed) {
+        if (name == vector.source) vector.other_text = value;
+        if (name == vector.name) vector.other_vector = value;
+      }
+      found.push_back(std::move(vector));
+    }
+    return found;
+  }
+
+  /// Gives the node the vector of the text that it has now. The commit computes a missing one.
+  Status follow_text(const Computed& vector, Element into) {
+    const auto text_in = [](const Datum& value) {
+      return value.is(Type::string) ? value.text() : std::string_view();
+    };
+    BRAID_ASSIGN(const Datum text, graph_.property(into, vector.source));
+    BRAID_ASSIGN(const Datum present, graph_.property(into, vector.name));
+    if (text_in(text) == text_in(vector.own_text) && !present.is_null()) return Unit{};
+    Datum value = text_in(text) == text_in(vector.other_text) ? vector.other_vector : Datum();
+    if (value.is_null() && present.is_null()) return Unit{};
+    runtime::GraphWriter::PropertyName name{vector.name};
+    return call_.writer().set_property(into, name, std::move(value), /*is_copied=*/true);
   }
 
   Result<Datum> combined(const Datum& first, const Datum& second) {

@@ -2,76 +2,302 @@
 #include "storage/table/embedded_vectors.h"
 
 #include <algorithm>
-#include <string>
+#include <array>
+#include <charconv>
+#include <iterator>
 
 #include <fmt/format.h>
 
 #include "base/util/error_reason.h"
-#include "storage/table/change_builder.h"
+#include "base/value/document.h"
+#include "base/value/value_codec.h"
+#include "storage/schema/schemaless.h"
+#include "storage/table/named_constraints.h"
+#include "storage/table/schemaless_row.h"
 
 namespace braid::table {
 namespace {
 
-std::string id_of_new_node(const schema::NodeType& type,
-                           const std::vector<std::pair<std::size_t, Value>>& assigned) {
-  RowWrite row;
-  row.type = &type;
-  row.assigned = assigned;
-  auto id = id_of(std::move(row));
-  return id ? *std::move(id) : std::string();
+/// The number that the float prints as, which is what Cypher reads from a typed vector.
+double as_printed(float number) {
+  std::array<char, 32> text{};
+  const char* const end = std::to_chars(text.data(), text.data() + text.size(), number).ptr;
+  double read = 0;
+  std::from_chars(text.data(), end, read);
+  return read;
 }
+
+const Value& no_value() {
+  static const Value kNull;
+  return kNull;
+}
+
+class VectorAssigner {
+  using Form = NodeWrite::Form;
+
+ public:
+  VectorAssigner(const NodeWrite& write, VectorSource* vectors, VectorGaps& gaps)
+      : write_(write), type_(write.type), vectors_(vectors), gaps_(gaps) {}
+
+  Result<bool> run() {
+    std::vector<std::string> labels = given_labels();
+    const Embeds given = embeds_for(type_, labels);
+    if (write_.before != nullptr) {
+      earlier_ = embeds_of(type_, *write_.before);
+      if (write_.form == Form::kPatch || column(schema::kLabelsProperty) == nullptr)
+        std::ranges::move(labels_before(), std::back_inserter(labels));
+    }
+    const Embeds embeds = embeds_for(type_, labels);
+    for (const schema::Embed* const embed : embeds) BRAID_TRY(settle(*embed));
+    for (const schema::Embed& embed : type_.embeds) {
+      // Whether the text gets a vector depends on the stored labels.
+      if (std::ranges::count(given, &embed) == 0 && assigned(embed.text()) != nullptr)
+        reads_stored_ = true;
+    }
+    return reads_stored_;
+  }
+
+ private:
+  Value* column(std::size_t index) const {
+    const auto found = std::ranges::find(write_.assigned, index, &Assignments::value_type::first);
+    return found == write_.assigned.end() ? nullptr : &found->second;
+  }
+
+  std::vector<std::string> given_labels() const {
+    const Value* const labels = type_.is_schemaless ? column(schema::kLabelsProperty) : nullptr;
+    if (labels == nullptr) return {};
+    return labels_or_type({{}, {}, {}, {*labels}});
+  }
+
+  std::vector<std::string> labels_before() const {
+    return type_.is_schemaless ? labels_or_type(*write_.before) : std::vector<std::string>();
+  }
+
+  const Value& stored(const schema::Member& member) const {
+    return write_.before == nullptr ? no_value() : value_of_member(write_.before->values, member);
+  }
+
+  const std::string& name_of(const schema::Member& member) const {
+    return type_.is_schemaless ? member.name : type_.properties[member.property].name;
+  }
+
+  /// The value that the write leaves, or null if it does not touch the stored one.
+  const Value* written(const schema::Member& member) const {
+    const bool is_whole = write_.before == nullptr || write_.form == Form::kWhole;
+    const Value* const value = column(member.property);
+    if (!type_.is_schemaless) {
+      if (value != nullptr && !value->is_null()) return value;
+      return value != nullptr || is_whole ? &type_.properties[member.property].default_value
+                                          : nullptr;
+    }
+    if (write_.members != nullptr) {
+      for (const auto& [name, each] : *write_.members) {
+        if (name == member.name) return &each;
+      }
+      return nullptr;
+    }
+    const auto* const fields = value == nullptr ? nullptr : value->as<Value::Object>();
+    const Value* const field =
+        fields == nullptr ? nullptr : columnar::find_member(*fields, member.name);
+    if (field != nullptr) return field;
+    return is_whole || (value != nullptr && write_.form == Form::kUpdate) ? &no_value() : nullptr;
+  }
+
+  /// As written(), but null for a stored value that the client has not set itself.
+  const Value* assigned(const schema::Member& member, bool is_vector = false) const {
+    const Value* const value = written(member);
+    if (value == nullptr || !columnar::same_value(*value, stored(member))) return value;
+    if (write_.named != nullptr)
+      return std::ranges::count(*write_.named, name_of(member)) > 0 ? value : nullptr;
+    const bool is_in_document = type_.is_schemaless && write_.members == nullptr;
+    return is_in_document && (value->is_null() || (is_vector && write_.form == Form::kUpdate))
+               ? nullptr
+               : value;
+  }
+
+  /// Whether the stored vector was written under the same declaration.
+  bool was_computed(const schema::Embed& embed) const {
+    return std::ranges::any_of(earlier_, [&](const schema::Embed* other) {
+      return other->vector() == embed.vector() && other->text() == embed.text() &&
+             other->model == embed.model && other->dimensions == embed.dimensions;
+    });
+  }
+
+  Status settle(const schema::Embed& embed) {
+    const Value& old_text = stored(embed.text());
+    const Value& old_vector = stored(embed.vector());
+    const Value* const new_text = assigned(embed.text());
+    const Value& text = new_text != nullptr ? *new_text : old_text;
+    const bool is_same_text = columnar::same_value(text, old_text);
+    const Value* const given = assigned(embed.vector(), true);
+    if (given != nullptr && !given->is_null()) {
+      if (!is_same_text && !old_text.is_null() && columnar::same_value(*given, old_vector))
+        ++gaps_.stale;
+      return Unit{};
+    }
+    const bool is_newly_declared = !was_computed(embed);
+    if (new_text == nullptr && (!is_newly_declared || text.is_null())) return Unit{};
+    reads_stored_ = reads_stored_ || new_text == nullptr;
+    const bool has_vector = is_same_text && !text.is_null() && !old_vector.is_null();
+    if (has_vector && !is_newly_declared) return set(embed, old_vector);
+    if (embeddable_text(text) == nullptr) return set(embed, {});
+    Result<Value> computed = vectors_ == nullptr ? Result<Value>(Value())
+                                                 : embedded_vector(type_, embed, text, *vectors_);
+    if (!computed) return with_refused_row(computed.error(), type_, embed, id());
+    if (!computed->is_null()) return set(embed, *std::move(computed));
+    // The text of a node that gains a label may have changed since its vector was written.
+    ++(has_vector ? gaps_.stale : gaps_.missing);
+    return set(embed, has_vector ? old_vector : Value());
+  }
+
+  Status set(const schema::Embed& embed, Value vector) {
+    if (type_.is_schemaless && write_.members != nullptr) {
+      const std::string_view name = embed.vector_field;
+      auto& members = *write_.members;
+      auto place = std::ranges::lower_bound(members, name, {},
+                                            [](const auto& member) { return member.first; });
+      if (place == members.end() || place->first != name)
+        place = members.emplace(place, name, Value());
+      place->second = std::move(vector);
+      return Unit{};
+    }
+    Value* target = column(embed.property);
+    if (target == nullptr) {
+      const bool is_kept = write_.before != nullptr && write_.form == Form::kUpdate;
+      target = &write_.assigned
+                    .emplace_back(embed.property,
+                                  is_kept ? write_.before->values[embed.property] : Value())
+                    .second;
+    }
+    *target = type_.is_schemaless ? with_field(*target, embed.vector_field, std::move(vector))
+                                  : std::move(vector);
+    return Unit{};
+  }
+
+  /// In a patch, a null member removes the stored one.
+  Value with_field(const Value& document, const std::string& name, Value value) const {
+    const auto* const given = document.as<Value::Object>();
+    Value::Object fields = given != nullptr ? *given : Value::Object();
+    const auto at = std::ranges::lower_bound(fields.names, name) - fields.names.begin();
+    if (columnar::find_member(fields, name) != nullptr) {
+      fields.names.erase(fields.names.begin() + at);
+      fields.values.erase(fields.values.begin() + at);
+    }
+    if (!value.is_null() || write_.form == Form::kPatch) {
+      fields.names.insert(fields.names.begin() + at, name);
+      fields.values.insert(fields.values.begin() + at, std::move(value));
+    }
+    return fields;
+  }
+
+  /// Empty for a new node without a key.
+  std::string id() const {
+    if (write_.before != nullptr) return write_.before->id;
+    RowWrite row;
+    row.type = &type_;
+    row.assigned = write_.assigned;
+    auto made = id_of(std::move(row));
+    return made ? *std::move(made) : std::string();
+  }
+
+  const NodeWrite& write_;
+  const schema::NodeType& type_;
+  VectorSource* vectors_;
+  VectorGaps& gaps_;
+  /// What applied to the stored row.
+  Embeds earlier_;
+  bool reads_stored_ = false;
+};
 
 }  // namespace
 
+Embeds embeds_for(const schema::NodeType& type, std::span<const std::string> labels) {
+  Embeds found;
+  for (const schema::Embed& embed : type.embeds) {
+    const auto has_same_vector = [&](const schema::Embed* other) {
+      return other->vector_field == embed.vector_field;
+    };
+    if (!type.is_schemaless ||
+        (std::ranges::find_first_of(labels, embed.index->labels) != labels.end() &&
+         std::ranges::none_of(found, has_same_vector)))
+      found.push_back(&embed);
+  }
+  return found;
+}
+
+Embeds embeds_of(const schema::NodeType& type, const RowImage& row) {
+  if (!type.is_schemaless || type.embeds.empty()) return embeds_for(type, {});
+  return embeds_for(type, labels_or_type(row));
+}
+
+const std::string* embeddable_text(const Value& value) {
+  const auto* const text = value.as<std::string>();
+  return text == nullptr || text->empty() || value.tag() != Value::Tag::kNone ? nullptr : text;
+}
+
 Result<Value> embedded_vector(const schema::NodeType& type, const schema::Embed& embed,
                               const Value& text, VectorSource& vectors) {
-  const auto* const characters = text.as<std::string>();
-  if (characters == nullptr || characters->empty()) return Value();
-  BRAID_ASSIGN(Value::Vector vector,
-               vectors.vector_of(*characters, embed.model,
-                                 type.properties[embed.property].type.vector_size));
-  return Value(std::move(vector));
+  const std::string* const characters = embeddable_text(text);
+  if (characters == nullptr) return Value();
+  BRAID_ASSIGN(Value::Vector vector, vectors.vector_of(*characters, embed.model, embed.dimensions));
+  if (vector.empty()) return Value();
+  if (!type.is_schemaless) return Value(std::move(vector));
+  Value::List numbers;
+  numbers.reserve(vector.size());
+  for (const float number : vector) numbers.emplace_back(as_printed(number));
+  return Value(std::move(numbers));
 }
 
 Error with_refused_row(const Error& error, const schema::NodeType& type, const schema::Embed& embed,
                        std::string_view id) {
   if (error.reason() != ErrorReason::kTextRefused) return error;
-  const std::string& field = type.properties[embed.source].name;
-  const Error named = error.with("type", type.name).with("field", field);
-  if (id.empty()) return named.prefixed(fmt::format("{} of a new {}", field, type.name));
+  const std::string& field =
+      type.is_schemaless ? embed.text_field : type.properties[embed.source].name;
+  const std::string& label = constrained_name(type, embed.index.get());
+  const Error named = error.with("type", label).with("field", field);
+  if (id.empty()) return named.prefixed(fmt::format("{} of a new {}", field, label));
   return named.with("id", std::string(id))
-      .prefixed(fmt::format("{} of {} \"{}\"", field, type.name, id));
+      .prefixed(fmt::format("{} of {} \"{}\"", field, label, id));
 }
 
-Status assign_embedded_vectors(const schema::NodeType& type, const RowImage* current,
-                               VectorSource& vectors,
-                               std::vector<std::pair<std::size_t, Value>>& assigned) {
-  const auto value_of = [&](std::size_t property) -> Value* {
-    const auto found = std::ranges::find(assigned, property, &std::pair<std::size_t, Value>::first);
-    return found == assigned.end() ? nullptr : &found->second;
-  };
-  for (const schema::Embed& embed : type.embeds) {
-    const Value* const text = value_of(embed.source);
-    Value* const given = value_of(embed.property);
-    if (text == nullptr || (given != nullptr && !given->is_null())) continue;
-    Value vector;
-    if (current != nullptr && !text->is_null() && current->values[embed.source] == *text)
-      vector = current->values[embed.property];
-    if (vector.is_null()) {
-      auto computed = embedded_vector(type, embed, *text, vectors);
-      if (!computed) {
-        return with_refused_row(computed.error(), type, embed,
-                                current != nullptr ? current->id : id_of_new_node(type, assigned));
-      }
-      vector = *std::move(computed);
-    }
-    if (given != nullptr) {
-      *given = std::move(vector);
-    } else {
-      assigned.emplace_back(embed.property, std::move(vector));
-    }
+Result<bool> assign_embedded_vectors(const NodeWrite& write, VectorSource* vectors,
+                                     VectorGaps& gaps) {
+  return VectorAssigner(write, vectors, gaps).run();
+}
+
+void match_vectors_to_texts(const schema::NodeType& type, const RowImage& earlier,
+                            const RowImage* donor, RowImage& row) {
+  for (const schema::Embed* const embed : embeds_of(type, row)) {
+    const auto agrees = [&](const RowImage& other, const schema::Member& member) {
+      return columnar::same_value(value_of_member(other.values, member),
+                                  value_of_member(row.values, member));
+    };
+    const bool keeps_text = agrees(earlier, embed->text());
+    if (keeps_text && (donor == nullptr || agrees(earlier, embed->vector()))) continue;
+    const RowImage* owner = keeps_text ? &earlier : nullptr;
+    if (donor != nullptr && agrees(*donor, embed->text())) owner = donor;
+    assign_member(row.values, embed->vector(),
+                  owner != nullptr ? value_of_member(owner->values, embed->vector()) : no_value());
   }
-  return Unit{};
+}
+
+std::string missing_vectors_warning(std::uint64_t count) {
+  return fmt::format(
+      "{} not computed, because no embedding endpoint is configured, and a vector search omits a "
+      "node without one; set BRAID_EMBED_URL and run `braid embed`",
+      count == 1 ? "1 vector was" : fmt::format("{} vectors were", count));
+}
+
+std::string stale_vectors_warning(std::uint64_t count) {
+  return fmt::format(
+      "{} kept although the text or label changed, and may be stale; omit the old vector from such "
+      "a write, or set BRAID_EMBED_URL and run `braid embed --all`",
+      count == 1 ? "1 vector was" : fmt::format("{} vectors were", count));
+}
+
+void add_vector_warnings(const VectorGaps& gaps, std::vector<std::string>& warnings) {
+  if (gaps.missing > 0) warnings.push_back(missing_vectors_warning(gaps.missing));
+  if (gaps.stale > 0) warnings.push_back(stale_vectors_warning(gaps.stale));
 }
 
 }  // namespace braid::table

@@ -155,8 +155,7 @@ Result<MutationBuilder::Row> MutationBuilder::row_of(Table& table, std::string_v
 }
 
 const schema::NodeType* MutationBuilder::embedding_type(TableId table) const {
-  const schema::NodeType* const type =
-      vectors_ == nullptr ? nullptr : image_.schema().node_type(table);
+  const schema::NodeType* const type = image_.schema().node_type(table);
   return type == nullptr || type->embeds.empty() ? nullptr : type;
 }
 
@@ -215,8 +214,8 @@ Status MutationBuilder::put(Table& table, Row found, RowWrite& write, RowImage& 
     // make_row() has taken these.
     write.fresh_id = made.id;
     for (auto& [index, value] : write.assigned) value = made.values[index];
-    BRAID_TRY(assign_embedded_vectors(*node, found.now ? &*found.now : nullptr, *vectors_,
-                                      write.assigned));
+    BRAID_TRY(assign_embedded_vectors({*node, found.now ? &*found.now : nullptr, write.assigned},
+                                      vectors_, counts_.vector_gaps));
     BRAID_TRY(make_row(write, made));
   }
   if (found.now) {

@@ -11,6 +11,7 @@
 #include "base/value/value_text.h"
 #include "formats/input/value_reader.h"
 #include "storage/table/edge_tables.h"
+#include "storage/table/embedded_vectors.h"
 #include "storage/table/named_constraints.h"
 #include "txn/merge/schemaless_columns.h"
 #include "txn/merge/violations.h"
@@ -108,7 +109,10 @@ class ViolationResolver {
                  member.kind == schema::Member::Kind::field
                      ? resolved_field(value)
                      : resolution_value(*violation.type.record, member.property, value));
+    const table::RowImage earlier = *row->after;
     table::assign_member(row->after->values, member, converted);
+    if (!violation.type.is_edge)
+      table::match_vectors_to_texts(*violation.type.node(), earlier, nullptr, *row->after);
     return Unit{};
   }
 
@@ -117,7 +121,10 @@ class ViolationResolver {
     BRAID_ASSIGN(auto rows, table.rows(id));
     BRAID_ASSIGN(Draft::Row* const row, draft_.row(table.type()->id, id));
     if (rows[winner] && row->after) {
+      const table::RowImage earlier = *row->after;
       copy_cell(*rows[winner], *row->after, cell);
+      if (!table.type().is_edge)
+        table::match_vectors_to_texts(*table.type().node(), earlier, &*rows[winner], *row->after);
     } else {
       row->after = std::move(rows[winner]);
     }

@@ -8,6 +8,7 @@
 #include "base/value/convert.h"
 #include "storage/schema/default_value.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/embedded_vectors.h"
 #include "txn/history/ancestry.h"
 #include "txn/merge/merged_table.h"
 #include "txn/merge/row_sight.h"
@@ -84,18 +85,13 @@ class Discarder {
     return MaybeRow(std::move(row));
   }
 
-  /// An embedding goes with its source. Empty for a name that the type lacks or has in its key.
+  /// Empty for a name that the type lacks or has in its key.
   static Cell cell_named(schema::TypeRef type, const std::string& name) {
     using Kind = schema::Member::Kind;
     if (type->is_schemaless) return {{Kind::field, schema::kPropertiesProperty, name}};
     const auto index = type->property_index(name);
     if (!index || type->is_key_member(*index)) return {};
-    Cell cell{{Kind::property, *index}};
-    if (type.is_edge) return cell;
-    for (const schema::Embed& embed : type.node()->embeds) {
-      if (embed.source == *index) cell.push_back({Kind::property, embed.property});
-    }
-    return cell;
+    return {{Kind::property, *index}};
   }
 
   /// Returns whether that changes the row.
@@ -116,11 +112,13 @@ class Discarder {
       if (type->is_schemaless) was->values[schema::kPropertiesProperty] = Value::Object();
       schema::fill_defaults(*type.record, was->values);
     }
+    const table::RowImage proposed = *row->after;
     for (const std::string& property : what_.properties) {
       const table::RowImage earlier = *row->after;
       copy_cell(*was, *row->after, cell_named(type, property));
       if (*row->after != earlier) restored_.insert(property);
     }
+    if (!type.is_edge) table::match_vectors_to_texts(*type.node(), proposed, &*was, *row->after);
     return row->is_changed();
   }
 

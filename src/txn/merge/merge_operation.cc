@@ -244,9 +244,15 @@ Status check_resolution(const ConflictResolution& resolution,
                                 conflict->kind == Kind::kDivergentUpdate ||
                                 conflict->kind == Kind::kValueConstraintViolation;
   // The name of a schemaless property may contain a comma.
-  const bool is_about_several = schema.is_schemaless()
-                                    ? conflict->is_edge && conflict->property == "from, to"
-                                    : conflict->property.find(',') != std::string::npos;
+  bool is_about_several = conflict->property.find(',') != std::string::npos;
+  if (schema.is_schemaless()) {
+    const auto has_vector = [&](const schema::Embed& embed) {
+      return conflict->property.starts_with(embed.text_field + ", " + embed.vector_field);
+    };
+    is_about_several = conflict->is_edge
+                           ? conflict->property == "from, to"
+                           : std::ranges::any_of(schema.node_types().front().embeds, has_vector);
+  }
   if (resolution.choice != ConflictResolution::Choice::kValue ||
       (is_about_a_value && !is_about_several))
     return Unit{};

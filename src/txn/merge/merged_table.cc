@@ -13,6 +13,7 @@
 #include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/history.h"
+#include "txn/merge/vector_cells.h"
 
 namespace braid::merge {
 namespace {
@@ -58,15 +59,7 @@ MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type, const Merge
   }
   // With one side alone, nothing can be in dispute.
   if (bases_.size() > 1 && (!slot.types[kOurs] || !slot.types[kTheirs])) bases_.resize(1);
-  if (type.is_edge) cells_.push_back({{MemberKind::source}, {MemberKind::target}});
-  for (std::size_t i = 0; i < type->properties.size(); ++i) {
-    if (!type.is_edge && type.node()->embed_of(i) != nullptr) continue;
-    Cell& cell = cells_.emplace_back(Cell{{MemberKind::property, i}});
-    if (type.is_edge) continue;
-    for (const schema::Embed& embed : type.node()->embeds) {
-      if (embed.source == i) cell.push_back({MemberKind::property, embed.property});
-    }
-  }
+  cells_ = typed_cells(type);
 }
 
 bool MergedTable::is_widened_base(const Value& value, const columnar::PropertyType& from,

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/merge/named_operation.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/util/assert.h"
 #include "storage/schema/named_syntax.h"
+#include "storage/schema/required_format.h"
+#include "storage/table/embedded_vectors.h"
+#include "storage/table/named_constraints.h"
 #include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
 
@@ -50,6 +54,33 @@ Result<PlannedCommit> plan_named(const history::Store& store, const history::Com
   return PlannedCommit{.catalog = catalog, .migration = std::move(migration)};
 }
 
+/// Warns if the planned schema has a new index whose vectors existing nodes lack.
+Status warn_of_missing_vectors(const history::Store& store, const table::Image& image,
+                               const schema::Schema& planned, std::vector<std::string>& warnings) {
+  const auto is_new = [&](const schema::Embed& embed) {
+    const auto* const earlier = embed.index ? image.schema().named(embed.index->name) : nullptr;
+    return embed.index != nullptr && (earlier == nullptr || *earlier != *embed.index);
+  };
+  std::uint64_t missing = 0;
+  for (const schema::NodeType& type : planned.node_types()) {
+    if (std::ranges::none_of(type.embeds, is_new)) continue;
+    BRAID_TRY(image.scan(type.id, [&](const table::StoredRow& stored) {
+      for (const schema::Embed* const embed : table::embeds_of(type, stored.row)) {
+        const std::vector<Value>& values = stored.row.values;
+        if (is_new(*embed) && table::value_of_member(values, embed->vector()).is_null() &&
+            table::embeddable_text(table::value_of_member(values, embed->text())) != nullptr)
+          ++missing;
+      }
+      return store.step_row();
+    }));
+  }
+  if (missing == 0) return Unit{};
+  warnings.push_back(fmt::format(
+      "{} no vector yet, because a new index computes none for existing nodes; run `braid embed`",
+      missing == 1 ? "1 text has" : fmt::format("{} texts have", missing)));
+  return Unit{};
+}
+
 }  // namespace
 
 StatementCounts count_named_changes(const schema::Document& before, const schema::Document& after) {
@@ -83,6 +114,10 @@ Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
                  schema::apply_edits(target.image.schema(), document, edits));
     result.returned.counts = count_named_changes(target.image.schema().document(), document);
     BRAID_ASSIGN(PlannedCommit planned, plan_named(store, target, document));
+    if (planned.catalog != nullptr && schema::has_embedding_index(document)) {
+      BRAID_TRY(warn_of_missing_vectors(store, target.image, planned.catalog->schema(),
+                                        result.returned.warnings));
+    }
     planned.rows.built.footprint.add(std::move(reads));
     return std::optional(std::move(planned));
   };

@@ -15,6 +15,7 @@
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/schemaless_columns.h"
+#include "txn/merge/vector_cells.h"
 
 namespace braid::merge {
 namespace {
@@ -37,6 +38,9 @@ class RowMerger {
     if (rivals_.empty() && rows_[kOurs] == rows_[kBase]) return std::move(rows_[kTheirs]);
     type_name_ = table_.type_name(rows_);
     if (!rows_[kOurs] || !rows_[kTheirs]) {
+      const table::RowImage& updated = *rows_[rows_[kOurs] ? kOurs : kTheirs];
+      if (rivals_.empty() && has_only_new_vectors(table_.type(), rows_[kBase], updated, yielding()))
+        return MaybeRow();
       const char* const message = rows_[kOurs] ? "theirs deleted the row, and ours updated it"
                                                : "ours deleted the row, and theirs updated it";
       return std::move(
@@ -56,6 +60,10 @@ class RowMerger {
   }
 
  private:
+  Yielding yielding() const {
+    return conflicts_.is_replay() ? Yielding::kAllVectors : Yielding::kFirstVectors;
+  }
+
   Result<MaybeRow> merge_cells() {
     if (table_.type()->is_schemaless) return merge_schemaless();
     table::RowImage merged = *rows_[kOurs];
@@ -169,7 +177,7 @@ class RowMerger {
     for (MaybeRow& rival : rivals_) versions.push_back(&rival);
     const SchemalessColumns& columns = columns_.emplace(table_.type().is_edge, versions);
     table::RowImage merged = *rows_[kOurs];
-    const std::vector<Cell> cells = columns.cells();
+    const std::vector<Cell> cells = columns.cells(table_.type());
     find_newer_side(cells);
     for (const Cell& cell : cells) BRAID_TRY(merge_cell(cell, merged));
     columns.restore(merged);
@@ -177,8 +185,13 @@ class RowMerger {
   }
 
   std::string cell_name(const Cell& cell) const {
-    return columns_ && cell.size() == 1 ? columns_->name(cell.front().property)
-                                        : table_.cell_name(cell);
+    return columns_ && !cell.front().is_endpoint() ? columns_->cell_name(cell)
+                                                   : table_.cell_name(cell);
+  }
+
+  Value cell_value(const MaybeRow& row, const Cell& cell) const {
+    return columns_ && has_vectors(cell) ? columns_->cell_value(row, cell)
+                                         : table_.cell_value(row, cell);
   }
 
   Status merge_cell(const Cell& cell, table::RowImage& merged) {
@@ -202,6 +215,14 @@ class RowMerger {
   /// For a cell that both sides changed. Returns false if that is a conflict.
   bool combine(const Cell& cell, table::RowImage& merged) {
     const bool is_same = same_cell(*rows_[kOurs], *rows_[kTheirs], cell);
+    const auto disputes_base = [&](const MaybeRow& rival) {
+      return !rival || !same_cell(*rows_[kBase], *rival, cell);
+    };
+    if (!is_same && has_vectors(cell)) {
+      return std::ranges::none_of(rivals_, disputes_base) &&
+             merge_text_cell(cell, rows_[kBase], *rows_[kOurs], *rows_[kTheirs], yielding(),
+                             merged);
+    }
     const schema::RecordType& type = *table_.type().record;
     const std::size_t column = cell.front().property;
     if (cell.size() > 1 ||
@@ -224,9 +245,6 @@ class RowMerger {
         conflicts_.add_combined(std::move(subject), {id_, base, ours, theirs, ours});
       return true;
     }
-    const auto disputes_base = [&](const MaybeRow& rival) {
-      return !rival || !same_cell(*rows_[kBase], *rival, cell);
-    };
     if (rules.size() != 1 || (conflicts_.is_replay() && !(is_sum && rows_[kBase])) ||
         std::ranges::any_of(rivals_, disputes_base))
       return false;
@@ -249,8 +267,7 @@ class RowMerger {
   std::optional<ConflictResolution> report(MergeConflict::Kind kind, const Cell* cell,
                                            const char* message) {
     const auto value = [&](Side side) {
-      return cell == nullptr ? table_.row_value(rows_[side])
-                             : table_.cell_value(rows_[side], *cell);
+      return cell == nullptr ? table_.row_value(rows_[side]) : cell_value(rows_[side], *cell);
     };
     return conflicts_.report({{},
                               kind,

@@ -93,6 +93,8 @@ struct TypeSurvey {
   /// Of nodes: counts from 1 in the order of their first rows.
   std::size_t number = 0;
   std::map<std::string, PropertySurvey> properties;
+  /// The size of each vector that an index computes.
+  std::map<std::string, std::uint32_t> computed;
   std::set<std::pair<const TypeSurvey*, const TypeSurvey*>> endpoints;
 };
 
@@ -226,6 +228,11 @@ class SchemaProposer {
           BRAID_ASSIGN(PropertySurvey* const property, property_of(entry.second, name));
           prefer_declared_type(declaration, *property);
         }
+        if (!declaration.computes_vectors()) continue;
+        entry.second.computed.emplace(declaration.properties.front(), declaration.dimensions);
+        BRAID_ASSIGN(PropertySurvey* const text,
+                     property_of(entry.second, declaration.embed_source));
+        text->prefer(ScalarKind::string, false);
       }
     }
     return Unit{};
@@ -264,6 +271,12 @@ class SchemaProposer {
       declared.type.kind = property.type().kind;
       declared.type.shape = property.type().shape;
       declared.type.nullable = property.values() < type.rows || type.rows == 0;
+      if (const auto vector = type.computed.find(name); vector != type.computed.end()) {
+        declared.type.kind = ScalarKind::f32;
+        declared.type.shape = columnar::Shape::vector;
+        declared.type.vector_size = vector->second;
+        declared.type.nullable = true;
+      }
       if (property.misfits() + property.changed() == 0) continue;
       note(fmt::format(
           "{}.{}: of {} values, {} would lose their type or precision, and {} do not fit",

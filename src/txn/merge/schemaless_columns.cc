@@ -8,6 +8,7 @@
 #include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/embedded_vectors.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/shown_rows.h"
 
@@ -65,13 +66,47 @@ void SchemalessColumns::restore(table::RowImage& row) const {
   row.values[schema::kPropertiesProperty] = std::move(properties);
 }
 
-std::vector<Cell> SchemalessColumns::cells() const {
+std::vector<Cell> SchemalessColumns::cells(schema::TypeRef type) const {
   using enum schema::Member::Kind;
   std::vector<Cell> out;
   if (is_edge_) out.push_back({{source}, {target}});
   for (std::size_t i = 0; i < first_property() + properties_.size(); ++i)
     out.push_back({{property, i}});
+  if (is_edge_) return out;
+  for (const schema::Embed* const embed : table::embeds_for(*type.node(), labels_)) {
+    const auto text = column_of(embed->text_field);
+    const auto vector = column_of(embed->vector_field);
+    if (!text || !vector || out[*text].empty()) continue;
+    for (const schema::Member& member : std::exchange(out[*vector], {}))
+      out[*text].push_back(member);
+  }
+  std::erase(out, Cell());
   return out;
+}
+
+std::optional<std::size_t> SchemalessColumns::column_of(const std::string& property) const {
+  const auto found = std::ranges::lower_bound(properties_, property);
+  if (found == properties_.end() || *found != property) return std::nullopt;
+  return first_property() + static_cast<std::size_t>(found - properties_.begin());
+}
+
+std::string SchemalessColumns::cell_name(const Cell& cell) const {
+  std::string names;
+  for (const schema::Member& member : cell)
+    names += (names.empty() ? "" : ", ") + name(member.property);
+  return names;
+}
+
+Value SchemalessColumns::cell_value(const std::optional<table::RowImage>& row,
+                                    const Cell& cell) const {
+  if (!row) return {};
+  if (cell.size() == 1) return row->values[cell.front().property];
+  Value::Object object;
+  for (const schema::Member& member : cell) {
+    object.names.push_back(name(member.property));
+    object.values.push_back(row->values[member.property]);
+  }
+  return object;
 }
 
 std::string SchemalessColumns::name(std::size_t column) const {

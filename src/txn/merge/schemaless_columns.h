@@ -24,8 +24,11 @@ class SchemalessColumns {
   /// Returns a row to its stored form.
   void restore(table::RowImage& row) const;
 
-  /// One for each column, after the endpoints of an edge.
-  std::vector<Cell> cells() const;
+  /// One for each column, after the endpoints of an edge. A computed vector joins its text.
+  std::vector<Cell> cells(schema::TypeRef type) const;
+  /// As those of MergedTable, for any cell but the endpoints.
+  std::string cell_name(const Cell& cell) const;
+  Value cell_value(const std::optional<table::RowImage>& row, const Cell& cell) const;
   std::size_t first_property() const { return is_edge_ ? 1 : labels_.size(); }
   /// The property's name, ":Label" or "@type".
   std::string name(std::size_t column) const;
@@ -35,6 +38,7 @@ class SchemalessColumns {
 
  private:
   void spread(table::RowImage& row) const;
+  std::optional<std::size_t> column_of(const std::string& property) const;
 
   bool is_edge_;
   /// Both are sorted.

@@ -71,7 +71,7 @@ schema::Document without_constraints(const schema::Document& document) {
     out.declarations.push_back(std::move(declaration));
   }
   for (const schema::NamedDeclaration& declaration : document.named) {
-    if (declaration.is_plan()) out.named.push_back(declaration);
+    if (declaration.is_plan() || declaration.computes_vectors()) out.named.push_back(declaration);
   }
   return out;
 }

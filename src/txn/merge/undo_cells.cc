@@ -10,26 +10,12 @@
 #include "storage/schema/load_declaration.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/merge_rules.h"
+#include "txn/merge/vector_cells.h"
 
 namespace braid::merge::undo {
 namespace {
 
 using schema::MergeRule;
-
-std::vector<Cell> typed_cells(schema::TypeRef type) {
-  using enum schema::Member::Kind;
-  std::vector<Cell> cells;
-  if (type.is_edge) cells.push_back({{source}, {target}});
-  for (std::size_t i = 0; i < type->properties.size(); ++i) {
-    if (!type.is_edge && type.node()->embed_of(i) != nullptr) continue;
-    Cell& cell = cells.emplace_back(Cell{{property, i}});
-    if (type.is_edge) continue;
-    for (const schema::Embed& embed : type.node()->embeds) {
-      if (embed.source == i) cell.push_back({property, embed.property});
-    }
-  }
-  return cells;
-}
 
 /// A missing row counts as one without values.
 bool has_equal_cell(const MaybeRow& one, const MaybeRow& other, const Cell& cell) {
@@ -69,7 +55,7 @@ RowCells::RowCells(schema::TypeRef type, const std::vector<MaybeRow*>& versions)
       if (*version)
         std::ranges::move(table::labels_or_type(**version), std::back_inserter(labels_));
     }
-    cells_ = columns_.emplace(type.is_edge, versions).cells();
+    cells_ = columns_.emplace(type.is_edge, versions).cells(type);
   }
 }
 
@@ -162,12 +148,17 @@ MaybeRow RowSteps::apply(MaybeRow before, MaybeRow after, MaybeRow onto) {
   if (after == before) return onto;
   if (onto == before || !after) return after;
   if (has_whole_rows_ && onto && onto != after) return later_work_wins() ? after : onto;
-  if (!onto && !later_work_wins()) return std::nullopt;
+  if (!onto &&
+      (has_only_new_vectors(type_, before, *after, Yielding::kAllVectors) || !later_work_wins()))
+    return std::nullopt;
   const RowCells row(type_, {&before, &after, &onto});
   if (!onto) clear_rule_values(row, onto.emplace(*before));
   for (const Cell& cell : row.cells()) {
     if (keeps_cell(*after, before, cell)) continue;
     if (!keeps_cell(*onto, before, cell)) {
+      if (has_vectors(cell) &&
+          merge_text_cell(cell, before, *after, *onto, Yielding::kAllVectors, *onto))
+        continue;
       if (std::optional<Value> both = combine_step(row, cell, before, *after, *onto)) {
         onto->values[cell.front().property] = *std::move(both);
         continue;
@@ -190,6 +181,8 @@ bool RowSteps::merge_cell(const RowCells& row, const Cell& cell, const Sides<May
     copy_cell(theirs, merged, cell);
     return true;
   }
+  if (has_vectors(cell))
+    return merge_text_cell(cell, inputs[kBase], ours, theirs, Yielding::kFirstVectors, merged);
   const std::optional<MergeRule> rule = row.rule(cell, declaring);
   const bool is_same = same_cell(ours, theirs, cell);
   if ((is_same && rule != MergeRule::sum) || (type_ && !rule)) return is_same;
@@ -209,6 +202,8 @@ MaybeRow RowSteps::merge(Sides<MaybeRow> inputs, const schema::RecordType* decla
   if (theirs == base || (!ours && !theirs)) return std::move(ours);
   if (ours == base) return std::move(theirs);
   if (!ours || !theirs) {
+    if (has_only_new_vectors(type_, base, ours ? *ours : *theirs, Yielding::kFirstVectors))
+      return std::nullopt;
     is_disputed = true;
     return std::move(base);
   }
@@ -276,6 +271,9 @@ MaybeRow RowSteps::repeat(Sides<MaybeRow> inputs, RecordedMerge recorded,
   if (!is_held && theirs == base) return std::move(ours);
   if (!is_held && ours == base) return std::move(theirs);
   if (!ours || !theirs) {
+    if (!is_held &&
+        has_only_new_vectors(type_, base, ours ? *ours : *theirs, Yielding::kFirstVectors))
+      return std::nullopt;
     const bool keeps_choice =
         is_held || is_delete_against_update(recorded.inputs) || later_work_wins();
     if (keeps_choice != recorded.result.has_value()) return std::nullopt;

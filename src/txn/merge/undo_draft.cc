@@ -217,11 +217,13 @@ class UndoDraft {
     for (const Cell& cell : row.cells()) {
       if (same_cell(*rows[kOurs], *rows[kTheirs], cell)) continue;
       const std::size_t column = cell.front().property;
-      const std::optional<ConflictResolution> resolution =
-          report(rows[kBase] ? Kind::kDivergentUpdate : Kind::kDivergentInsert,
-                 columns && cell.size() == 1 ? columns->name(column) : table.cell_name(cell),
-                 "later work set the value after the undone work",
-                 [&](const MaybeRow& version) { return table.cell_value(version, cell); });
+      const bool is_spread = columns != nullptr && !cell.front().is_endpoint();
+      const std::optional<ConflictResolution> resolution = report(
+          rows[kBase] ? Kind::kDivergentUpdate : Kind::kDivergentInsert,
+          is_spread ? columns->cell_name(cell) : table.cell_name(cell),
+          "later work set the value after the undone work", [&](const MaybeRow& version) {
+            return is_spread ? columns->cell_value(version, cell) : table.cell_value(version, cell);
+          });
       if (winner_of(resolution) == kTheirs) copy_cell(*rows[kTheirs], *merged, cell);
       if (!resolution || resolution->choice != ConflictResolution::Choice::kValue ||
           cell.size() > 1)

@@ -10,6 +10,8 @@
 #include <fmt/format.h>
 
 #include "base/value/value_codec.h"
+#include "storage/table/embedded_vectors.h"
+#include "storage/table/named_constraints.h"
 #include "txn/write/operation_rows.h"
 
 namespace braid::write {
@@ -83,8 +85,8 @@ class WantedRows {
     Rows::node_type same = by_content_.extract(content_of(stored));
     if (same || embedding == nullptr) return same;
     table::RowImage without_vectors = stored;
-    for (const schema::Embed& embed : embedding->embeds)
-      without_vectors.values[embed.property] = Value();
+    for (const schema::Embed* const embed : table::embeds_of(*embedding, stored))
+      table::assign_member(without_vectors.values, embed->vector(), Value());
     return by_content_.extract(content_of(without_vectors));
   }
 

@@ -45,17 +45,17 @@ Error with_embedding_remedy(const Error& error, const schema::Schema& schema,
   const std::string* const field = error.detail("field");
   if (constraint == nullptr || *constraint != "required" || name == nullptr || field == nullptr)
     return error;
-  const schema::NodeType* const type = schema.node_type(*name);
-  if (type == nullptr || error.detail("remedy") != nullptr) return error;
-  for (const schema::Embed& embed : type->embeds) {
-    if (type->properties[embed.property].name != *field) continue;
-    if (writer.options().embedder == nullptr)
-      return error.with("remedy",
-                        fmt::format("give the vector, or {}", embedding::kConfigureEndpoint));
-    return error.with("remedy", fmt::format("give the vector, or a value for {} that is not empty",
-                                            type->properties[embed.source].name));
-  }
-  return error;
+  const schema::NodeType* const type =
+      schema.is_schemaless() ? &schema.node_types().front() : schema.node_type(*name);
+  const schema::Embed* const embed = type == nullptr ? nullptr : type->embed_of(*name, *field);
+  if (embed == nullptr || error.detail("remedy") != nullptr) return error;
+  if (writer.options().embedder == nullptr)
+    return error.with("remedy",
+                      fmt::format("give the vector, or {}", embedding::kConfigureEndpoint));
+  return error.with(
+      "remedy",
+      fmt::format("give the vector, or a value for {} that is not empty",
+                  type->is_schemaless ? embed->text_field : type->properties[embed->source].name));
 }
 
 }  // namespace braid::write

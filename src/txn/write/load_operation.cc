@@ -159,12 +159,15 @@ class LoadAttempts {
   Status prepare_rows(const table::Image& image, BadRows& bad_rows) {
     if (bad_rows.failure() != nullptr) return fail(*bad_rows.failure(), image, bad_rows);
     BRAID_TRY(planned_.identify(image, options_.warn != nullptr));
-    if (!options_.skip_bad_rows && !needs_vectors()) {
+    BRAID_ASSIGN(const bool needs_vectors, LoadVectors::are_needed(rows_, catalog_->schema()));
+    std::optional<LoadVectors> vectors = needs_vectors ? make_vectors(image) : std::nullopt;
+    if (!options_.skip_bad_rows && (!vectors || writer_.options().embedder == nullptr)) {
+      if (vectors) BRAID_TRY(add_vectors(*vectors, bad_rows));
       if (!bad_rows.foreign_keys().skips_dangling()) return Unit{};
       BRAID_TRY(bad_rows.match_foreign_keys(rows_, image, build_.mode));
       return bad_rows.remove_rejected(rows_);
     }
-    Status prepared = screen_and_embed(image, bad_rows);
+    Status prepared = screen_and_embed(image, bad_rows, vectors);
     if (const Error* const failure = bad_rows.failure()) {
       bad_rows.report();
       return with_embedding_remedy(*failure, image.schema(), writer_);
@@ -172,7 +175,7 @@ class LoadAttempts {
     return prepared ? bad_rows.remove_rejected(rows_) : prepared;
   }
 
-  bool needs_vectors() const { return LoadVectors::are_needed(writer_, rows_, catalog_->schema()); }
+  const table::VectorGaps& vector_gaps() const { return vector_gaps_; }
 
   /// Reports the bad rows of a load that has failed with `error`, and returns the error.
   Error fail(Error error, const table::Image& image, BadRows& bad_rows) {
@@ -191,8 +194,17 @@ class LoadAttempts {
 
  private:
   std::optional<LoadVectors> make_vectors(const table::Image& image) const {
-    if (!needs_vectors()) return std::nullopt;
-    return std::optional<LoadVectors>(std::in_place, writer_, options_, image);
+    if (!LoadVectors::may_be_needed(rows_, catalog_->schema())) return std::nullopt;
+    const table::Image* replaced = build_.mode == table::WriteMode::overwrite ? &image : nullptr;
+    if (const RefreshLoad* const refresh = planned_.refresh()) replaced = &refresh->target();
+    return std::optional<LoadVectors>(std::in_place, writer_, options_, image, replaced);
+  }
+
+  Status add_vectors(LoadVectors& vectors, BadRows& bad_rows) {
+    BRAID_TRY(vectors.fill(rows_, bad_rows, limits_.progress));
+    vector_gaps_ = vectors.gaps();
+    vectors_rely_on_image_ = vectors.relies_on_image();
+    return Unit{};
   }
 
   Status screen(const table::Image& image, BadRows& bad_rows, std::optional<LoadVectors>& vectors) {
@@ -200,11 +212,11 @@ class LoadAttempts {
   }
 
   /// Checks the rows first, so that an invalid load sends no text to the endpoint.
-  Status screen_and_embed(const table::Image& image, BadRows& bad_rows) {
-    std::optional<LoadVectors> vectors = make_vectors(image);
+  Status screen_and_embed(const table::Image& image, BadRows& bad_rows,
+                          std::optional<LoadVectors>& vectors) {
     BRAID_TRY(screen(image, bad_rows, vectors));
     if (!vectors || bad_rows.failure() != nullptr) return Unit{};
-    BRAID_TRY(vectors->fill(rows_, bad_rows, limits_.progress));
+    BRAID_TRY(add_vectors(*vectors, bad_rows));
     if (!vectors->has_refusals() || !options_.skip_bad_rows) return Unit{};
     // Other rows may depend on the refused ones, as their edges do.
     return bad_rows.screen(rows_, image, build_.mode, nullptr);
@@ -249,8 +261,9 @@ class LoadAttempts {
 
   /// Who overwrites means the rows that were there, and not those that came meanwhile.
   WhenTouched when_touched() const {
-    return build_.mode == table::WriteMode::overwrite ? WhenTouched::kRefused
-                                                      : WhenTouched::kPreparedAgain;
+    return build_.mode == table::WriteMode::overwrite || vectors_rely_on_image_
+               ? WhenTouched::kRefused
+               : WhenTouched::kPreparedAgain;
   }
 
   bool may_move_edges() const {
@@ -362,6 +375,8 @@ class LoadAttempts {
   table::BuildOptions build_;
   const base::Budget& budget_;
   const StepLimits& limits_;
+  table::VectorGaps vector_gaps_;
+  bool vectors_rely_on_image_ = false;
   /// Once they are wanted in one piece; whoever builds again may outlive this.
   std::shared_ptr<const table::PackedRows> all_;
 };
@@ -490,12 +505,13 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   BRAID_TRY(load.prepare_rows(image, bad_rows));
   // Lets the caller sync the skipped rows before the commit.
   if (options.skip_bad_rows) BRAID_TRY(progress.parsed_rows(0));
-  const auto outcome = options.dry_run
-                           ? load.dry_run(image, branch)
-                           : commit_rows(load, forking, batch, options, root, branch.head);
+  auto outcome = options.dry_run ? load.dry_run(image, branch)
+                                 : commit_rows(load, forking, batch, options, root, branch.head);
   if (outcome && refresh == nullptr) store_load_topologies(writer, options, rows.size(), counter);
-  if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
-  return load.fail_at_row(outcome.error(), image, bad_rows);
+  if (!outcome) return load.fail_at_row(outcome.error(), image, bad_rows);
+  outcome->receipt.counts.vector_gaps = load.vector_gaps();
+  std::ignore = warn_of_gaps(load.vector_gaps(), bad_rows);  // the load has succeeded in any case
+  return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
 }
 
 Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSource> sources,
@@ -543,6 +559,8 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
   if (!built) return load.fail_at_row(built.error(), image, bad_rows);
   BRAID_TRY(budget.poll());
   BRAID_TRY(transaction.go_on());
+  built->counts.vector_gaps = load.vector_gaps();
+  BRAID_TRY(warn_of_gaps(load.vector_gaps(), bad_rows));
   if (has_other_reads || (!planned.plan.empty() && !planned.tables.empty())) {
     for (const schema::RecordType* type : all_tables(image.schema()))
       built->footprint.tables.push_back(type->id);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Adds `@embed` vectors to the parsed rows of a load. From then on they are ordinary values, which
+// Adds computed vectors to the parsed rows of a load. From then on they are ordinary values, which
 // are spilled, built and retried like those of the input.
 // Layer: write.
 // Threads: the caller of the load.
@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -16,36 +17,54 @@
 #include "txn/write/load_bad_rows.h"
 #include "txn/write/load_rows.h"
 #include "txn/write/progress_counter.h"
+#include "txn/write/stored_vectors.h"
 #include "txn/write/writer.h"
 
 namespace braid::write {
 
-class LoadVectors {
+class LoadVectors final : private table::VectorSource {
  public:
-  /// Whether an endpoint is configured and some row has a type with `@embed`.
-  static bool are_needed(const Writer& writer, const LoadRows& rows, const schema::Schema& schema);
+  /// Whether the table of some row has computed vectors.
+  static bool may_be_needed(const LoadRows& rows, const schema::Schema& schema);
+  /// The same, but it also looks at the labels and properties of schemaless rows.
+  static Result<bool> are_needed(LoadRows& rows, const schema::Schema& schema);
 
-  /// Requires: are_needed(). A row whose text is the same in `image` reuses its vector.
-  LoadVectors(const Writer& writer, const LoadOptions& options, table::Image image);
+  /// Requires: may_be_needed(). A row whose text is the same in `image` reuses its vector. So does
+  /// a row whose text any node of `replaced` has, unless that is null.
+  LoadVectors(const Writer& writer, const LoadOptions& options, table::Image image,
+              const table::Image* replaced);
 
   /// Lets the row be validated before its text is sent.
   Status add_placeholders(table::RowWrite& row);
   /// Fetches and adds the vectors of all rows that are not rejected, and rejects those whose text
-  /// the endpoint refuses. A dry run adds placeholders instead. Errors: also those of
-  /// BadRows::add().
+  /// the endpoint refuses. A dry run adds placeholders instead. Errors: also
+  /// those of BadRows::add().
   Status fill(LoadRows& rows, BadRows& bad_rows, ProgressCounter& progress);
   bool has_refusals() const { return !refusals_.empty(); }
+  const table::VectorGaps& gaps() const { return gaps_; }
+  /// Whether the rows are right only as long as the stored ones are those of `image`.
+  bool relies_on_image() const { return relies_on_image_; }
 
  private:
-  Status assign(table::RowWrite& row);
+  Result<Value::Vector> vector_of(std::string_view text, std::string_view model,
+                                  std::size_t dimensions) override;
+  Status assign(table::RowWrite& row, table::VectorGaps& gaps);
+  Status fetch_group(std::span<const table::RowWrite> group, std::size_t first_row,
+                     const BadRows& bad_rows);
   Status fill_group(std::span<table::RowWrite> group, const BadRows& bad_rows);
 
   const LoadOptions& options_;
   table::Image image_;
-  embedding::VectorTable vectors_;
+  /// Not set without an endpoint.
+  std::optional<embedding::VectorTable> vectors_;
+  std::optional<StoredVectors> replaced_;
   /// The ordinal of the first row of the next group.
   std::size_t next_row_ = 0;
   std::vector<std::pair<std::size_t, Error>> refusals_;
+  table::VectorGaps gaps_;
+  bool relies_on_image_ = false;
 };
+
+Status warn_of_gaps(const table::VectorGaps& gaps, const BadRows& bad_rows);
 
 }  // namespace braid::write

@@ -77,7 +77,7 @@ class OperationApplier {
     if (row.src != stored.src || row.dst != stored.dst) return table::other_ends(row, stored);
     if (!schema_.is_schemaless()) return builder_.update(row.type->id, stored.id, row.assigned);
     std::vector<std::string> named;
-    if (image_.notes_assignments(*row.type))
+    if (image_.notes_assignments(*row.type) || builder_.embedding_type(row.type->id) != nullptr)
       named = row.assigned[schema::kPropertiesProperty].second.as<Value::Object>()->names;
     BRAID_TRY(merge_schemaless(row, &stored));
     return builder_.update(row.type->id, stored.id, row.assigned, &named);

@@ -9,6 +9,7 @@
 
 #include "base/util/hash.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/embedded_vectors.h"
 #include "storage/table/marks.h"
 #include "storage/table/schemaless_row.h"
 
@@ -139,10 +140,11 @@ SuppliedValues::SuppliedValues(std::uint64_t salt, const schema::Schema& schema,
                               });
                             });
   for_each_column(salt, type, stored, [&](std::size_t position, std::uint64_t column) {
+    if (is_computed(position)) return;
     const bool is_own = had_all || has_column(suppliers.now, column) ||
                         (knows_others && has_column(suppliers.earlier, column) &&
                          !has_column(suppliers.others, column));
-    if (is_own && embed_of(position) == nullptr) {
+    if (is_own) {
       loses_values_ = true;
       if (has_column(suppliers.now, column)) return;
       if (type.is_schemaless) {
@@ -177,23 +179,19 @@ bool SuppliedValues::has_column(const RowSuppliers::List& suppliers, std::uint64
   return false;
 }
 
-const schema::Embed* SuppliedValues::embed_of(std::size_t property) const {
-  if (type_.is_schemaless || !stored_.src.empty()) return nullptr;
-  return schema_.node_type(type_.name)->embed_of(property);
+bool SuppliedValues::is_computed(std::size_t position) const {
+  const schema::NodeType* const type = schema_.node_type(type_.id);
+  if (type == nullptr || type->embeds.empty()) return false;
+  if (!type_.is_schemaless) return type->embed_of(position) != nullptr;
+  const std::string& name = table::schemaless_properties(stored_).names[position];
+  return std::ranges::count(table::embeds_of(*type, stored_), name, &schema::Embed::vector_field) >
+         0;
 }
 
 void SuppliedValues::add_kept(table::RowWrite& row) const {
   if (!type_.is_schemaless) {
-    for (const std::size_t column : kept_columns_) {
-      if (embed_of(column) == nullptr) assigned_value(row, column, stored_.values[column]);
-    }
-    // A vector stays as long as its text does.
-    for (const std::size_t column : kept_columns_) {
-      const schema::Embed* const embed = embed_of(column);
-      if (embed != nullptr &&
-          assigned_value(row, embed->source, {}) == stored_.values[embed->source])
-        assigned_value(row, column, stored_.values[column]);
-    }
+    for (const std::size_t column : kept_columns_)
+      assigned_value(row, column, stored_.values[column]);
     return;
   }
   const Value::Object& earlier = table::schemaless_properties(stored_);

@@ -52,7 +52,8 @@ class SuppliedValues {
 
  private:
   bool has_column(const RowSuppliers::List& suppliers, std::uint64_t column) const;
-  const schema::Embed* embed_of(std::size_t property) const;
+  /// Whether the value is a computed vector, which the load keeps as long as its text stays.
+  bool is_computed(std::size_t position) const;
 
   const schema::Schema& schema_;
   const schema::RecordType& type_;

@@ -164,6 +164,8 @@ Receipt to_receipt(const commit::Outcome& outcome, const std::string& key) {
   receipt.key_valid_until_ms = stored.key_valid_until_ms;
   receipt.replayed = outcome.replayed;
   receipt.results = stored.results;
+  receipt.vectors_missing = stored.counts.vector_gaps.missing;
+  receipt.vectors_stale = stored.counts.vector_gaps.stale;
   return receipt;
 }
 

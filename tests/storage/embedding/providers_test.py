@@ -64,10 +64,28 @@ class Providers(EndpointCase):
                              [f"/v1beta/models/{model}:batchEmbedContents", KEY, None])
             self.assertEqual(request["requests"], [
                 {"model": f"models/{model}", "content": {"parts": [{"text": text}]},
-                 "outputDimensionality": 4} for text in "xy"])
+                 "outputDimensionality": 4, "embedContentConfig": {"autoTruncate": False}}
+                for text in "xy"])
         self.configure(model="../files")
         self.refused("bad_request", "mutate -e", INSERT)
         self.assertEqual(len(self.requests), 2)
+
+    def test_only_voyage_models_are_asked_not_to_truncate(self):
+        for model, field in ("voyage-3.5", False), ("text-embedding-3-small", None):
+            self.configure(model=model)
+            request = self.embeds(None)
+            self.assertEqual((request.get("truncation"), request.get("truncate")), (field, None))
+
+    def test_truncation_field_is_dropped_only_if_it_is_unknown(self):
+        self.configure(model="voyage-3.5", batch_size=1)
+        self.embeds((400, {"error": "Unrecognized request argument supplied: truncation"}))
+        self.assertEqual(["truncation" in request for request in self.requests],
+                         [True, False, False])
+        self.requests.clear()
+        too_long = {"detail": "More than 32000 tokens are not supported; set truncation to true"}
+        self.answer = lambda request: (400, too_long) if "x" in request["input"] else None
+        self.refused("bad_request", "mutate -e", INSERT)
+        self.assertEqual({request.get("truncation") for request in self.requests}, {False})
 
     def test_reason_is_found_in_each_error_body(self):
         for body in ({"error": {"message": "why"}}, [{"error": {"message": "why"}}],

@@ -11,7 +11,7 @@ namespace {
 
 constexpr Field kType{.name = "type",
                       .placeholder = "TYPE",
-                      .help = "Only this node type; may be repeated",
+                      .help = "Only this node type or label; may be repeated",
                       .repeats = true};
 constexpr Field kAll = flag_field("all", "Also recompute the vectors that are not null");
 constexpr Field kRowsPerCommit =
@@ -48,7 +48,7 @@ void declare(Operations& table) {
   using enum Action;
   table.push_back(
       {.name = "embed",
-       .summary = "Compute missing @embed vectors with the endpoint at BRAID_EMBED_URL",
+       .summary = "Compute missing vectors with the endpoint at BRAID_EMBED_URL",
        .examples = {"braid embed notes.braid", "braid embed notes.braid --type Note --all"},
        .fields = fields(kGraph, kType, kAll, kRowsPerCommit, kBranch, kFence, kActor, kPurpose,
                         kLockFields),

@@ -5,7 +5,10 @@
 #include <string>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "braid/rdf.h"
+#include "engine/core/vector_warnings.h"
 #include "engine/operations/automatic_load.h"
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
@@ -150,6 +153,8 @@ Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const Loa
       sources.push_back({call.stream_input(file.path), *file.rdf_syntax, arguments.text(kBase)});
     }
     BRAID_ASSIGN(const RdfLoadResult result, load_rdf(graph, std::move(sources), settings));
+    for (const std::string& text : engine::vector_warnings(result.receipt))
+      call.notify({{{"warning"}, {text}}, fmt::format("warning: {}\n", text)});
     return reply_outcome(call, result.receipt);
   });
 }

@@ -96,11 +96,18 @@ Client::Client(const env::Env& env, EmbeddingOptions options)
       api_(api_of(options_.url)) {}
 
 Client::Reply Client::request(const Batch& batch, const Poll& poll) {
-  bool sends_dimensions = limits(batch.model).accepts_dimensions;
-  auto response = post(batch, sends_dimensions, poll);
-  if (sends_dimensions && response && rejects_dimensions(*response)) {
-    sends_dimensions = false;
-    response = post(batch, false, poll);
+  const Limits known = limits(batch.model);
+  Wishes wishes{.dimensions = {}, .whole_texts = known.accepts_truncation_field};
+  if (known.accepts_dimensions) wishes.dimensions = batch.dimensions;
+  auto response = post(batch, wishes, poll);
+  for (; response; response = post(batch, wishes, poll)) {
+    if (wishes.dimensions && rejects_dimensions(*response)) {
+      wishes.dimensions.reset();
+    } else if (wishes.whole_texts && rejects_truncation_field(*response)) {
+      wishes.whole_texts = false;
+    } else {
+      break;
+    }
   }
   if (!response) return {response.error()};
   if (response->status != 200) {
@@ -112,7 +119,7 @@ Client::Reply Client::request(const Batch& batch, const Poll& poll) {
   }
   auto vectors = decode_response(response->body, batch.texts.size(), batch.dimensions);
   if (vectors) {
-    note_accepted(batch, sends_dimensions);
+    note_accepted(batch, wishes);
     return {std::move(vectors)};
   }
   if (vectors.error().detail(kTextIndex) != nullptr) return {std::move(vectors), Cause::kInvalid};
@@ -123,24 +130,22 @@ Client::Reply Client::request(const Batch& batch, const Poll& poll) {
   return {status_error(200, {Cause::kServerError, std::move(reason)})};
 }
 
-Result<env::HttpResponse> Client::post(const Batch& batch, bool sends_dimensions,
-                                       const Poll& poll) {
+Result<env::HttpResponse> Client::post(const Batch& batch, const Wishes& wishes, const Poll& poll) {
   const Api api = api_.load();
-  auto response = post_as(api, batch, sends_dimensions, poll);
+  auto response = post_as(api, batch, wishes, poll);
   if ((api != Api::kOllama && api != Api::kTei) || !response || !is_wrong_path(response->status))
     return response;
   // A URL that ends in /embed may also be the base of an OpenAI-compatible API.
-  auto second = post_as(Api::kOpenAi, batch, sends_dimensions, poll);
+  auto second = post_as(Api::kOpenAi, batch, wishes, poll);
   if (second && is_wrong_path(second->status)) return response;
   if (second && second->status == 200) api_.store(Api::kOpenAi);
   return second;
 }
 
-Result<env::HttpResponse> Client::post_as(Api api, const Batch& batch, bool sends_dimensions,
+Result<env::HttpResponse> Client::post_as(Api api, const Batch& batch, const Wishes& wishes,
                                           const Poll& poll) {
   BRAID_ASSIGN(const Request encoded,
-               encode_request(api, options_.url, batch.texts, batch.model,
-                              sends_dimensions ? std::optional(batch.dimensions) : std::nullopt));
+               encode_request(api, options_.url, batch.texts, batch.model, wishes));
   // Leaves room for a larger model, so that the error can report its size.
   const std::size_t components =
       batch.texts.size() * std::max<std::size_t>(batch.dimensions, 4'096);
@@ -200,7 +205,7 @@ Error Client::status_error(int status, const Diagnosis& diagnosis) const {
 }
 
 Error Client::explained(const Error& error) const {
-  const auto sent = encode_request(api_.load(), options_.url, {}, {}, std::nullopt);
+  const auto sent = encode_request(api_.load(), options_.url, {}, {}, {});
   const std::string_view url = sent ? sent->url : options_.url;
   Error named = error.prefixed("the embedding request failed")
                     .with("endpoint", redacted(url.substr(0, url.find('?'))))
@@ -233,10 +238,11 @@ Client::Limits Client::limits(const std::string& model) {
   return limits_locked(model);
 }
 
-void Client::note_accepted(const Batch& batch, bool had_dimensions) {
+void Client::note_accepted(const Batch& batch, const Wishes& wishes) {
   const env::Lock lock(mutex_);
   Limits& known = limits_locked(batch.model);
-  if (!had_dimensions) known.accepts_dimensions = false;
+  if (!wishes.dimensions) known.accepts_dimensions = false;
+  if (!wishes.whole_texts) known.accepts_truncation_field = false;
   if (batch.texts.size() < known.batch_texts) return;
   known.full_batches += 1;
   if (known.full_batches < kBatchesBeforeGrowth) return;

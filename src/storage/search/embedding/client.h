@@ -73,15 +73,16 @@ class Client {
   /// What the endpoint's refusals have shown about a model.
   struct Limits {
     bool accepts_dimensions = true;
+    bool accepts_truncation_field = true;
     std::size_t batch_texts = 0;
     /// How many batches of that size were accepted since it was set.
     std::uint32_t full_batches = 0;
   };
 
   Reply request(const Batch& batch, const Poll& poll);
-  Result<env::HttpResponse> post(const Batch& batch, bool sends_dimensions, const Poll& poll);
+  Result<env::HttpResponse> post(const Batch& batch, const Wishes& wishes, const Poll& poll);
   /// Returns the outcome of the last attempt.
-  Result<env::HttpResponse> post_as(Api api, const Batch& batch, bool sends_dimensions,
+  Result<env::HttpResponse> post_as(Api api, const Batch& batch, const Wishes& wishes,
                                     const Poll& poll);
   Status wait(std::int64_t delay_ms, const Poll& poll) const;
   Error status_error(int status, const Diagnosis& diagnosis) const;
@@ -91,7 +92,7 @@ class Client {
 
   Limits limits(const std::string& model) BRAID_EXCLUDES(mutex_);
   Limits& limits_locked(const std::string& model) BRAID_REQUIRES(mutex_);
-  void note_accepted(const Batch& batch, bool had_dimensions) BRAID_EXCLUDES(mutex_);
+  void note_accepted(const Batch& batch, const Wishes& wishes) BRAID_EXCLUDES(mutex_);
   void limit_batches(const std::string& model, std::size_t texts) BRAID_EXCLUDES(mutex_);
 
   const env::Clock& clock_;

@@ -116,6 +116,16 @@ bool rejects_dimensions(const env::HttpResponse& response) {
          mentions(base::lower_case(response.body), {"dimension"});
 }
 
+bool rejects_truncation_field(const env::HttpResponse& response) {
+  if (response.status != 400 && response.status != 422) return false;
+  // The refusal of a long text may also name the field, so the message must call it unknown.
+  const std::string body = base::lower_case(response.body);
+  return mentions(body, {"truncat", "embedcontentconfig", "embed_content_config"}) &&
+         mentions(body, {"unknown name", "unknown field", "unknown parameter", "unrecognized",
+                         "not supported", "unsupported", "extra inputs"}) &&
+         !mentions(body, {"token", "length", "too long", "exceed"});
+}
+
 std::string without_secret(std::string_view text, std::string_view secret) {
   const std::size_t length_min = std::clamp<std::size_t>(secret.size(), 1, 8);
   std::string out;

@@ -44,6 +44,8 @@ Diagnosis diagnose(const env::HttpResponse& response);
 
 /// Whether the request may succeed without its number of dimensions.
 bool rejects_dimensions(const env::HttpResponse& response);
+/// Whether the endpoint does not know the field that turns truncation off.
+bool rejects_truncation_field(const env::HttpResponse& response);
 
 /// Masks each part of `secret` that has at least eight characters, or the whole of a shorter one.
 std::string without_secret(std::string_view text, std::string_view secret);

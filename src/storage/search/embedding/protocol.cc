@@ -21,6 +21,7 @@ namespace {
 using Json = simdjson::dom::element;
 
 constexpr std::string_view kGeminiModels = "models/";
+constexpr std::string_view kVoyageModels = "voyage-";
 
 /// Without the query and without final slashes.
 std::string_view before_query(std::string_view url) {
@@ -40,8 +41,7 @@ bool path_ends_with(std::string_view url, std::string_view end) {
 }
 
 Result<Request> encode_gemini_request(std::string_view url, std::span<const std::string_view> texts,
-                                      std::string_view model,
-                                      std::optional<std::size_t> dimensions) {
+                                      std::string_view model, const Wishes& wishes) {
   const std::string_view path = before_query(url);
   const std::size_t name = path.rfind('/') + 1;
   if (model.empty()) model = path.substr(name, path.rfind(':') - name);
@@ -56,7 +56,8 @@ Result<Request> encode_gemini_request(std::string_view url, std::span<const std:
                         i > 0 ? "," : "", model);
     columnar::append_json_string(body, texts[i]);
     body += "}]}";
-    if (dimensions) body += fmt::format(R"(,"outputDimensionality":{})", *dimensions);
+    if (wishes.dimensions) body += fmt::format(R"(,"outputDimensionality":{})", *wishes.dimensions);
+    if (wishes.whole_texts) body += R"(,"embedContentConfig":{"autoTruncate":false})";
     body += '}';
   }
   return Request{
@@ -138,8 +139,8 @@ Api api_of(std::string_view url) {
 
 Result<Request> encode_request(Api api, std::string_view url,
                                std::span<const std::string_view> texts, std::string_view model,
-                               std::optional<std::size_t> dimensions) {
-  if (api == Api::kGemini) return encode_gemini_request(url, texts, model, dimensions);
+                               const Wishes& wishes) {
+  if (api == Api::kGemini) return encode_gemini_request(url, texts, model, wishes);
   std::string body = api == Api::kTei ? R"({"inputs":[)" : R"({"input":[)";
   for (std::size_t i = 0; i < texts.size(); ++i) {
     if (i > 0) body += ',';
@@ -150,9 +151,11 @@ Result<Request> encode_request(Api api, std::string_view url,
     body += R"(,"model":)";
     columnar::append_json_string(body, model);
   }
-  if (dimensions) body += fmt::format(R"(,"dimensions":{})", *dimensions);
+  if (wishes.dimensions) body += fmt::format(R"(,"dimensions":{})", *wishes.dimensions);
   // Otherwise these servers may embed only the beginning of a long text, and not say so.
-  if (api != Api::kOpenAi) body += R"(,"truncate":false)";
+  if (wishes.whole_texts && api != Api::kOpenAi) body += R"(,"truncate":false)";
+  if (wishes.whole_texts && api == Api::kOpenAi && model.starts_with(kVoyageModels))
+    body += R"(,"truncation":false)";
   const bool is_base = api == Api::kOpenAi && !path_ends_with(url, "/embeddings");
   return Request{
       fmt::format("{}{}{}", before_query(url), is_base ? "/embeddings" : "", query_of(url)),

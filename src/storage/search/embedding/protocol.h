@@ -29,10 +29,17 @@ struct Request {
   std::string body;
 };
 
+/// What a request asks for besides the vectors. An endpoint may reject either field.
+struct Wishes {
+  std::optional<std::size_t> dimensions;
+  /// That a text which is too long be refused, if the provider is known to have such a field.
+  bool whole_texts = true;
+};
+
 /// An empty model is omitted. `bad_request` if the model must be in the URL and does not fit there.
 Result<Request> encode_request(Api api, std::string_view url,
                                std::span<const std::string_view> texts, std::string_view model,
-                               std::optional<std::size_t> dimensions);
+                               const Wishes& wishes);
 
 /// Reads the response of any of the APIs, and returns `count` finite vectors in the order of the
 /// texts. `type_error` if a vector has another size, and `unavailable` for any other defect, with

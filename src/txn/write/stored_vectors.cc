@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/stored_vectors.h"
+
+#include <cmath>
+#include <limits>
+
+#include "base/util/hash.h"
+#include "storage/table/named_constraints.h"
+
+namespace braid::write {
+namespace {
+
+std::uint64_t hash_of_input(std::string_view text, std::string_view model, std::size_t dimensions) {
+  return base::xxh3_128(text, base::xxh3_128(model, dimensions).low).low;
+}
+
+/// Empty unless the value is a vector, or a list of numbers that fit one.
+Value::Vector floats_in(const Value& value) {
+  if (const auto* const vector = value.as<Value::Vector>()) return *vector;
+  const auto* const list = value.as<Value::List>();
+  if (list == nullptr) return {};
+  Value::Vector floats;
+  for (const Value& element : *list) {
+    const auto* const whole = element.as<std::int64_t>();
+    const auto* const real = element.as<double>();
+    if (whole != nullptr) {
+      floats.push_back(static_cast<float>(*whole));
+    } else if (real != nullptr && std::abs(*real) <= double{std::numeric_limits<float>::max()}) {
+      floats.push_back(static_cast<float>(*real));
+    } else {
+      return {};
+    }
+  }
+  return floats;
+}
+
+}  // namespace
+
+Status StoredVectors::add_row(const schema::NodeType& type, const table::RowImage& row) {
+  constexpr std::uint64_t kPlaceBytes = 96;
+  for (const schema::Embed* const embed : table::embeds_of(type, row)) {
+    const std::string* const text =
+        table::embeddable_text(table::value_of_member(row.values, embed->text()));
+    const std::uint64_t bytes = kPlaceBytes + row.id.size();
+    if (text == nullptr || table::value_of_member(row.values, embed->vector()).is_null() ||
+        bytes > bytes_left_)
+      continue;
+    const std::uint64_t hash = hash_of_input(*text, embed->model, embed->dimensions);
+    if (places_.try_emplace(hash, Place{type.id, embed, row.id}).second) bytes_left_ -= bytes;
+  }
+  return poll_();
+}
+
+Result<Value::Vector> StoredVectors::vector_of(std::string_view text, std::string_view model,
+                                               std::size_t dimensions) {
+  if (!std::exchange(is_scanned_, true)) {
+    for (const schema::NodeType& type : image_.schema().node_types()) {
+      if (type.embeds.empty()) continue;
+      BRAID_TRY(image_.scan(
+          type.id, [&](const table::StoredRow& stored) { return add_row(type, stored.row); }));
+    }
+  }
+  const auto found = places_.find(hash_of_input(text, model, dimensions));
+  if (found == places_.end()) return Value::Vector();
+  const auto& [table_id, embed, id] = found->second;
+  BRAID_ASSIGN(const auto stored, image_.row(table_id, id));
+  if (!stored || embed->model != model) return Value::Vector();
+  const std::vector<Value>& values = stored->row.values;
+  const auto* const own = table::value_of_member(values, embed->text()).as<std::string>();
+  Value::Vector vector = floats_in(table::value_of_member(values, embed->vector()));
+  if (own == nullptr || *own != text || vector.size() != dimensions) vector.clear();
+  return vector;
+}
+
+}  // namespace braid::write

@@ -1,0 +1,345 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An unchanged text keeps its vector and a changed one does not, in both kinds of graph."""
+
+import contextlib
+import json
+import pathlib
+import random
+import sys
+import threading
+import unittest
+
+from endpoint_case import EndpointCase, jsonl, vector_of
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "server/bolt"))
+from raw_client import Client
+from server_case import BRAID
+
+INDEX = 'index meaning on node Doc (v) vector(cosine, 4) embed(text)\n'
+MISSING = "run `braid embed`"
+OWN = [1, 2, 3, 4]
+
+
+def row(name, text, **more):
+    return {"type": "Doc", "id": name, "data": {"name": name, "text": text, **more}}
+
+
+class Kind:
+    """The tests of each way to declare a computed vector."""
+
+    schema = ""
+
+    def setUp(self):
+        super().setUp()
+        self.create(self.schema, rows=())
+
+    @contextlib.contextmanager
+    def offline(self):
+        self.configure(url="")
+        yield
+        self.configure(url=self.url)
+
+    def warnings(self, command, *more, data=""):
+        done = self.start(command, *more, data=data)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return [line for line in done.stderr.decode().splitlines() if "vector" in line]
+
+    def write(self, text, branch="main"):
+        return self.warnings(f"mutate --lang cypher --branch {branch} -e", text)
+
+    def set_text(self, text, branch="main", name="a"):
+        return self.write(f"MATCH (d:Doc {{name: '{name}'}}) SET d.text = '{text}'", branch)
+
+    def load_file(self, mode, *rows):
+        (self.folder / "docs.jsonl").write_text(jsonl(*rows))
+        return self.warnings(f"load --data docs.jsonl --mode {mode} --yes")
+
+    def state(self, branch="main"):
+        rows = self.query("MATCH (d:Doc) RETURN d.name, d.text, d.v", f"--branch {branch}")
+        return {name: (text, vector) for name, text, vector in rows}
+
+    def assert_current(self, missing="", **texts):
+        self.assertEqual(self.state(), {
+            name: (text, vector_of(text) if text and name not in missing else None)
+            for name, text in texts.items()})
+
+    def assert_warns(self, warnings, words=MISSING):
+        self.assertEqual([words in warning for warning in warnings], [True], warnings)
+
+    def fork(self):
+        """Both branches have a text without its vector."""
+        with self.offline():
+            self.load([row("a", "old"), row("b", "other")])
+        self.braid("branch create side")
+
+    def test_statements_with_and_without_an_endpoint(self):
+        changes = ["SET d.text = 'new'", "SET d += {text: 'new'}",
+                   "SET d = {name: 'a', text: 'new'}", "SET d.text = 'new', d.v = null",
+                   "MERGE (e:Doc {name: 'a'}) ON MATCH SET e.text = 'new'"]
+        for change in changes:
+            self.put("main", row("a", "old"))
+            self.assertEqual(self.write(f"MATCH (d:Doc) {change}"), [])
+            self.assert_current(a="new")
+            self.sent()
+            with self.offline():
+                self.assertEqual(self.write(f"MATCH (d:Doc) {change}"), [])
+                self.assert_current(a="new")
+                self.assert_warns(self.write(f"MATCH (d:Doc) {change.replace('new', 'third')}"))
+                self.assert_current(a="third", missing="a")
+        for change in "REMOVE d.text", "SET d = {name: 'a'}", "SET d.text = null":
+            self.put("main", row("a", "old"))
+            with self.offline():
+                self.assertEqual(self.write(f"MATCH (d:Doc) {change}"), [])
+            self.assert_current(a=None)
+        self.verify()
+
+    def test_old_vector_that_is_given_for_a_new_text_warns(self):
+        self.load([row("a", "old")])
+        self.assert_warns(self.write("MATCH (d:Doc) SET d = d {.*, text: 'new'}"), "may be stale")
+        self.assert_warns(self.load_file("merge", row("a", "third", v=self.state()["a"][1])),
+                          "may be stale")
+        self.json("embed --all")
+        self.assert_current(a="third")
+
+    def test_each_mode_of_a_load(self):
+        before = [row("a", "same"), row("b", "old"), row("c", "gone")]
+        after = [row("a", "same", rank=1), row("b", "new"), row("c", None), row("d", "added")]
+        texts = {"a": "same", "b": "new", "c": None, "d": "added"}
+        for mode in "merge", "replace", "overwrite", "refresh":
+            for has_endpoint in True, False:
+                with self.subTest(mode=mode, has_endpoint=has_endpoint):
+                    self.create(self.schema, rows=())
+                    self.load_file("append", *before)
+                    self.sent()
+                    with contextlib.nullcontext() if has_endpoint else self.offline():
+                        warnings = self.load_file(mode, *after)
+                        self.assertEqual(self.sent(), ["added", "new"] if has_endpoint else [])
+                    if not has_endpoint:
+                        self.assert_warns(warnings, "2 vectors were not computed")
+                        self.assert_current(missing="bd", **texts)
+                        self.json("embed")
+                    self.assert_current(**texts)
+                    self.sent()
+                    with self.offline():
+                        self.assertEqual(self.load_file(mode, *after), [])
+                    self.assert_current(**texts)
+                    self.verify()
+
+    def test_merge_load_without_the_text_keeps_the_vector(self):
+        self.load([row("a", "x")])
+        with self.offline():
+            self.assertEqual(self.load_file(
+                "merge", {"type": "Doc", "id": "a", "data": {"name": "a", "rank": 1}}), [])
+        self.assert_current(a="x")
+
+    def test_overwrite_finds_the_vector_of_a_text_under_another_id(self):
+        self.load([row("a", "x"), row("b", "y")])
+        self.braid("optimize")
+        with self.offline():
+            self.assertEqual(self.load_file("overwrite", row("c", "y"), row("d", "x")), [])
+        self.assert_current(c="y", d="x")
+
+    def test_refresh_after_a_backfill(self):
+        with self.offline():
+            self.load_file("refresh", row("a", "same"), row("b", "old"), row("c", "leaves"))
+        self.json("embed")
+        self.sent()
+        self.load_file("refresh", row("a", "same", rank=1), row("b", "new"))
+        self.assertEqual(self.sent(), ["new"])
+        self.assert_current(a="same", b="new")
+
+    def test_merge_of_a_new_text_with_the_vector_of_the_old_one(self):
+        for editor, filler in ("main", "side"), ("side", "main"):
+            for has_endpoint in True, False:
+                self.create(self.schema, rows=())
+                self.fork()
+                with contextlib.nullcontext() if has_endpoint else self.offline():
+                    self.set_text("new", editor)
+                self.json(f"embed --branch {filler}")
+                self.merge("side")
+                self.assert_current(a="new", b="other", missing="" if has_endpoint else "a")
+
+    def test_filled_vector_conflicts_with_no_deletion_and_no_other_first_vector(self):
+        self.fork()
+        self.write("MATCH (d:Doc {name: 'b'}) DELETE d")
+        self.json("embed")
+        self.write(f"MATCH (d:Doc) SET d.v = {OWN}", "side")
+        self.merge("side")
+        self.assert_current(a="old")
+        self.json("revert HEAD")
+        self.assert_current(a="old")
+
+    def test_conflict_takes_a_text_with_its_vector(self):
+        self.load([row("a", "old")])
+        self.braid("branch create side")
+        self.set_text("ours")
+        with self.offline():
+            self.set_text("theirs", "side")
+        (conflict,) = self.merge("side", 4)["conflicts"]
+        self.assertEqual((conflict["property"], conflict["ours"]),
+                         ("text, v", {"text": "ours", "v": vector_of("ours")}))
+        self.merge("side --strategy manual", 4)
+        self.refused("bad_request", f"branch resolve {conflict['conflict']} --value", '"x"')
+        self.json(f"branch resolve {conflict['conflict']} --theirs")
+        self.merge("side --strategy manual")
+        self.assert_current(a="theirs", missing="a")
+
+    def test_replaced_vector_conflicts_with_a_new_text(self):
+        self.load([row("a", "old")])
+        self.braid("branch create side")
+        self.set_text("new")
+        self.write(f"MATCH (d:Doc) SET d.v = {OWN}", "side")
+        self.merge("side", 4)
+        self.merge("side --strategy theirs")
+        self.assertEqual(self.state(), {"a": ("old", OWN)})
+
+    def test_revert_and_cherry_pick_around_a_backfill(self):
+        self.load([row("a", "old")])
+        self.braid("branch create side")
+        with self.offline():
+            self.set_text("new")
+            edit = self.commits()[0]
+            insert = self.load([row("b", "added")])
+        backfill = self.json("embed")["commit"]
+        self.json(f"revert {edit}")
+        self.assert_current(a="old", b="added")
+        self.json(f"revert {insert}")
+        self.assert_current(a="old")
+        self.json(f"cherry-pick {backfill} --branch side")
+        self.assertEqual(self.state("side"), self.state())
+        self.json(f"cherry-pick {edit} --branch side")
+        self.assertEqual(self.state("side"), {"a": ("new", None)})
+
+    def test_revert_of_a_later_conflicting_text(self):
+        self.load([row("a", "old")])
+        self.set_text("new")
+        edit = self.commits()[0]
+        self.set_text("third")
+        (conflict,) = self.json(f"revert {edit}", status=4)["conflicts"]
+        self.assertEqual(conflict["property"], "text, v")
+        self.json(f"revert {edit} --strategy theirs")
+        self.assert_current(a="old")
+
+    def test_discard_of_a_text_restores_its_vector(self):
+        self.load([row("a", "old")])
+        self.braid("branch create side")
+        self.write("MATCH (d:Doc) SET d.text = 'new', d.rank = 1", "side")
+        self.refused("not_found", "branch discard side --node Doc a --property v")
+        self.json("branch discard side --node Doc a --property text")
+        self.assertEqual(self.state("side"), self.state())
+
+    def test_resolved_unique_text_keeps_its_own_vector(self):
+        self.write("CREATE CONSTRAINT FOR (d:Doc) REQUIRE d.text IS UNIQUE")
+        self.load([row("a", "x"), row("b", "y")])
+        self.braid("branch create side")
+        self.set_text("z")
+        self.set_text("z", "side", "b")
+        self.merge("side --strategy theirs")
+        self.assert_current(a="x", b="z")
+
+    def test_random_histories_leave_no_stale_vector(self):
+        draw = random.Random(7)
+        self.fork()
+        for step in range(40):
+            branch, other = draw.sample(["main", "side"], 2)
+            strategy = f"--strategy {draw.choice(['ours', 'theirs'])}"
+            commits = self.commits(f"--branch {branch}")
+            self.configure(url=draw.choice(["", self.url]))
+            match draw.randrange(6):
+                case 0:
+                    self.start(f"embed --branch {branch}")
+                case 1:
+                    self.merge(f"{other} --into {branch} {strategy}")
+                case 2:
+                    self.start(f"revert {draw.choice(commits)} --branch {branch} {strategy}")
+                case 3:
+                    self.start(f"cherry-pick {draw.choice(commits)} --branch {other} {strategy}")
+                case _:
+                    self.put(branch, row(draw.choice("ab"), f"text {step}"))
+            for text, vector in [*self.state("main").values(), *self.state("side").values()]:
+                self.assertIn(vector, [None, vector_of(text)], step)
+        self.verify()
+
+    def test_backfill_that_races_with_a_writer(self):
+        self.load_without_vectors(row("a", "old"))
+        self.serve()
+        pause = self.pause()
+        backfill = threading.Thread(target=self.json, args=["embed"])
+        backfill.start()
+        self.assertTrue(pause.reached.wait(50))
+        self.post("mutate", {"query": "MATCH (d:Doc) SET d.text = 'new'"})
+        pause.released.set()
+        backfill.join()
+        self.assert_current(a="new")
+
+    def test_each_interface_warns(self):
+        self.configure(url="")
+        create = "CREATE (:Doc {name: randomUUID(), text: 'x'})"
+        self.assert_warns(self.write(f"UNWIND [1, 2] AS i CALL {{ {create} }} IN TRANSACTIONS"))
+        stored = self.run_program([BRAID, "kv", "put", self.graph, "k", "v", "-e", create])
+        self.assertIn(MISSING, stored.stderr.decode())
+        self.serve("--bolt", "127.0.0.1:0")
+        body = self.post("mutate", {"query": create})
+        self.assert_warns(body["warnings"])
+        self.assert_warns(body["receipt"]["warnings"])
+        loaded = self.post("load", {"data": jsonl(row("a", "x")), "mode": "merge"})
+        self.assert_warns([json.dumps(each) for each in loaded["warnings"]])
+        with contextlib.closing(Client(self.server.bolt).log_on()) as client:
+            self.assertIn(MISSING, str(client.run(create).summary))
+            client.begin()
+            self.assertIn(MISSING, str(client.run(create).summary))
+            self.assertNotIn(MISSING, str(client.run("MATCH (d:Doc) SET d.rank = 1").summary))
+            client.commit()
+
+
+class Annotated(Kind, EndpointCase):
+    schema = 'node Doc { name: String @key  text: String?  rank: I64?  v: Vector(4)? @embed("text") }'
+
+    def test_other_languages(self):
+        for language, text in [
+            ("gq", 'update Doc set { text: "new" } where name = "a"'),
+            ("graphql", 'mutation { updateDoc(where: {name: {eq: "a"}}, set: {text: "new"}) { name } }'),
+            ("sql", "UPDATE Doc SET text = 'new' WHERE name = 'a'"),
+        ]:
+            with self.subTest(language):
+                self.put("main", row("a", "old"))
+                with self.offline():
+                    self.assert_warns(self.warnings(f"mutate --lang {language} -e", text))
+                self.assert_current(a="new", missing="a")
+
+    def test_required_vector_refuses_a_new_text_without_an_endpoint(self):
+        self.create(self.schema.replace("Vector(4)?", "Vector(4)"), [row("a", "old")])
+        with self.offline():
+            error = self.refused("constraint_violation", "mutate -e",
+                                 "MATCH (d:Doc) SET d.text = 'new'")
+            self.assertIn("BRAID_EMBED_URL", error["details"]["remedy"])
+            self.load([row("a", "old")], mode="overwrite")
+        self.assert_current(a="old")
+
+
+class Schemaless(Kind, EndpointCase):
+    schema = "schemaless\n" + INDEX
+
+    def test_merged_nodes_keep_the_vector_of_the_surviving_text(self):
+        for rule, text in ("discard", "x"), ("overwrite", "z"):
+            with self.offline():
+                self.load([row("a", "x"), row("b", "y", v=vector_of("y")), row("c", "z")],
+                          mode="overwrite")
+                self.write("MATCH (d:Doc) WITH d ORDER BY d.name WITH collect(d) AS all "
+                           f"CALL apoc.refactor.mergeNodes(all, {{properties: '{rule}'}}) "
+                           "YIELD node RETURN count(*)")
+            self.assertEqual(list(self.state().values()), [(text, None)])
+
+    def test_joined_duplicates(self):
+        self.write("CREATE CONSTRAINT FOR (d:Doc) REQUIRE d.name IS UNIQUE")
+        self.braid("branch create side")
+        with self.offline():
+            self.write("CREATE (:Doc {name: 'a', text: 'x'}), (:Doc {name: 'b', text: 'y'})")
+        self.write("CREATE (:Doc {name: 'a', text: 'x'}), (:Doc {name: 'b', text: 'z'})", "side")
+        self.json("branch join side")
+        self.merge("side --strategy ours")
+        self.assert_current(a="x", b="y", missing="b")
+
+
+if __name__ == "__main__":
+    unittest.main()
