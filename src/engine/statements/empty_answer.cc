@@ -15,6 +15,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/compiled_query.h"
 #include "engine/statements/pattern_probes.h"
 #include "query/lang/cypher/compile.h"
 #include "query/lang/cypher/warnings.h"
@@ -244,14 +245,15 @@ bool has_remote_rows(const runtime::Source& source) {
 
 }  // namespace
 
-bool is_empty_summary(const algebra::Statement& statement, std::span<const Value> row) {
+bool is_empty_answer(const algebra::Statement& statement, std::span<const Value::List> rows) {
   using Kind = algebra::Expression::Kind;
   const auto is_nothing = [](const Value& cell) {
     const auto* const list = cell.as<Value::List>();
     return cell.is_null() || cell == Value(std::int64_t{0}) || cell == Value(false) ||
            (list != nullptr && list->empty());
   };
-  if (std::ranges::none_of(row, is_nothing)) return false;
+  if (rows.size() != 1) return rows.empty();
+  if (std::ranges::none_of(rows.front(), is_nothing)) return false;
   bool summarises = false;
   const auto in_operator = [&](const algebra::Operator& op) {
     const auto* const groups = algebra::as<algebra::Aggregate>(op);
@@ -288,6 +290,26 @@ std::vector<std::string> explain_empty_answer(const SnapshotCore& snapshot,
     }
   }
   return texts;
+}
+
+std::vector<std::string> explain_unmatched(const SnapshotCore& snapshot,
+                                           const CompiledQuery& compiled,
+                                           const Parameters& parameters) {
+  if (!snapshot.image().schema().is_schemaless() || !snapshot.check(Action::kRead)) return {};
+  const auto bound = compiled.bind(parameters);
+  std::span<const datum::Datum> values;
+  if (bound) values = *bound;
+  return explain_empty_answer(snapshot, compiled.statement(), values);
+}
+
+void add_empty_answer_warnings(const SnapshotCore& snapshot, const CompiledQuery& compiled,
+                               const Parameters& parameters, QueryResult& result) {
+  const algebra::Statement& statement = compiled.statement();
+  if (statement.mode != algebra::Statement::Mode::run || compiled.calls_command() ||
+      !is_empty_answer(statement, result.rows))
+    return;
+  for (std::string& text : explain_unmatched(snapshot, compiled, parameters))
+    result.warnings.push_back(std::move(text));
 }
 
 }  // namespace braid::engine

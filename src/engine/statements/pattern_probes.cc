@@ -194,6 +194,8 @@ class ProbeFinder {
   }
 
   ProbedValue element_of(const algebra::Expression& list) const {
+    if (list.kind == Kind::call && list.function->name == "as_list")
+      return element_of(list.operands.front());
     if (list.kind == Kind::list) {
       ProbedValue any{.types = 0};
       for (const algebra::Expression& element : list.operands) any.types |= of(element).types;

@@ -165,7 +165,7 @@ Status QueryRun::read_batches(const runtime::Execution::BatchReader& read) {
 void QueryRun::note_first_rows(const runtime::Rows& rows) {
   if (!unanswered_) return;
   const algebra::Statement& statement = compiled_->statement();
-  if (rows.empty() || (rows.size() == 1 && is_empty_summary(statement, rows.front()))) {
+  if (is_empty_answer(statement, rows)) {
     reasons_ = explain_empty_answer(unanswered_->snapshot, statement, unanswered_->parameters,
                                     unanswered_->cancellation);
   }

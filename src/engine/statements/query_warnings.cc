@@ -37,12 +37,8 @@ Result<WarningTexts> name_warnings(const engine::SnapshotCore& snapshot, std::st
   BRAID_ASSIGN(WarningTexts texts,
                compiled->missing_names().warnings(compiled->statement(), snapshot.source()));
   // The run of a read explains its own empty answer.
-  if (!compiled->writes() || what != engine::Wrote::kNothing || !snapshot.check(Action::kRead))
-    return texts;
-  const auto bound = compiled->bind(parameters);
-  std::span<const datum::Datum> values;
-  if (bound) values = *bound;
-  for (std::string& reason : engine::explain_empty_answer(snapshot, compiled->statement(), values))
+  if (!compiled->writes() || what != engine::Wrote::kNothing) return texts;
+  for (std::string& reason : engine::explain_unmatched(snapshot, *compiled, parameters))
     texts.push_back(std::move(reason));
   return texts;
 }

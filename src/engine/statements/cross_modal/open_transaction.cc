@@ -12,6 +12,7 @@
 #include "engine/core/row_edits.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/branch_statement.h"
+#include "engine/statements/empty_answer.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
@@ -161,7 +162,10 @@ OpenTransaction::Compiled OpenTransaction::compile(const QueryText& query) const
 Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compiled& compiled,
                                              const Parameters& parameters) {
   last_run_ = {};
+  const bool had_writes = has_writes();
   Result<QueryResult> result = run_statement(query, compiled, parameters);
+  if (result && compiled && !had_writes && !is_replay_ && result->counts == StatementCounts{})
+    add_empty_answer_warnings(*snapshot_, **compiled, parameters, *result);
   // An error may tell of any row, and a second run would stage other side effects.
   if (!result || is_replay_ || effects_ != nullptr) {
     journal_.forget();
@@ -198,8 +202,11 @@ Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const
     ++counts_.statements;
     return rows_of_write(query, std::move(*returned));
   }
-  if ((*compiled)->statement().mode == algebra::Statement::Mode::explain)
-    return snapshot_->run(query, parameters, {});
+  if ((*compiled)->statement().mode == algebra::Statement::Mode::explain) {
+    Result<QueryResult> plan = snapshot_->run(query, parameters, {});
+    if (plan && has_writes()) plan->warnings.clear();  // they do not know the staged rows
+    return plan;
+  }
   BRAID_TRY(snapshot_->check(Action::kRead));
   // Planned like a write, so that it records what it reads.
   const auto vectors = make_vector_table(core_, request_for_write(core_, options_).limits);
