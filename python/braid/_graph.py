@@ -12,7 +12,7 @@ import weakref
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal
 
-from . import _loading, _records, _review, _wording, errors
+from . import _loading, _progress, _records, _review, _wording, errors
 from ._backend import Backend, Options, Params, Response, domain_operation, given, milliseconds
 from ._braid import Cancellation, Export, language_of, parse_rows
 from ._directory import Directory
@@ -217,7 +217,9 @@ class Graph:
         if route == "commands/branch/resolve":  # its value is stored
             fields.setdefault("typed_values", True)
         try:
-            return _result(self._backend.call(route, fields, write, as_json=True), route, fields)
+            with _progress.of_command(route):
+                response = self._backend.call(route, fields, write, as_json=True)
+            return _result(response, route, fields)
         except errors.Error as error:
             _wording.reword(error, " ".join(name.split()))
             raise
@@ -261,14 +263,15 @@ class Graph:
                     **write: str | int | None) -> Transaction:
         """Begins a serializable transaction. The limits apply to each statement."""
         backend = self._backend
+        begin = functools.partial(Transaction, backend, self._schema,
+                                  {"lang": lang, "branch": self.branch, "all": all,
+                                   **_limits(timeout, max_memory), **self._write(write)})
         if isinstance(backend, Directory):
-            backend = backend.own("a transaction of several statements")
+            return backend.with_own("a transaction of several statements", begin)
         if not isinstance(backend, Local | Remote):
             raise errors.UnsupportedError("this handle has no transactions of several statements",
                                           remedy="use commit(), or write to a branch and merge it")
-        return Transaction(backend, self._schema,
-                           {"lang": lang, "branch": self.branch, "all": all,
-                            **_limits(timeout, max_memory), **self._write(write)})
+        return begin(backend)
 
     def commit(self, operations: Iterable[Params], text: str | None = None,
                params: Params | None = None, lang: Language | None = None,
@@ -302,7 +305,7 @@ class Graph:
         return _loading.load(lambda command: self._backend.call(command.route, {}, write, command),
                              self._schema, data, infer,
                              dict(type=type, mode=mode, branch=self.branch, **options),
-                             saves_memory=isinstance(self._backend, Local))
+                             saves_memory=self._backend.is_here)
 
     def export(self, path: str | os.PathLike[str], *, format: str | None = None,
                type: str | Iterable[str] | None = None,

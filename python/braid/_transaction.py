@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 from . import _loading, _records
-from ._backend import Options, Params, Response, domain_operation, given
+from ._backend import Backend, Options, Params, Response, domain_operation, given
 from ._braid import Cancellation, Table, parse_rows, split_cypher, to_json
 from ._command import FRAMES_TYPE, Command
 from ._language import Arguments, named, place_in_script, show_line
@@ -119,10 +119,10 @@ class Transaction:
     `is_replay` is true if its key has already committed. Its writes are then not executed.
     """
 
-    def __init__(self, backend: Local | Remote, schema: Callable[[], str],
-                 options: Options) -> None:
+    def __init__(self, owner: Backend, schema: Callable[[], str], options: Options,
+                 backend: Local | Remote) -> None:
         self._schema = schema
-        self._backend = backend  # keeps the graph open
+        self._owner = owner  # keeps the graph open
         self._steps: _InProcess | _OnServer = (
             _InProcess(backend, options) if isinstance(backend, Local)
             else _OnServer(backend, options))
