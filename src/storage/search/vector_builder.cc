@@ -199,7 +199,7 @@ Status restore_links(const VectorGraph& earlier, const GraphNodes& nodes, Hnsw& 
 
 /// Writes the links and the entry node.
 Status link_nodes(const GraphNodes& nodes, Distance distance, const VectorGraph* earlier,
-                  base::ByteWriter& out, const MayGoOn& may_go_on) {
+                  base::ByteWriter& out, const MayGoOn& may_go_on, Tally* tally) {
   constexpr std::size_t kFirstSeed = 100;
   const std::size_t count = nodes.vectors.size();
   PointerSpace space(distance);
@@ -209,6 +209,7 @@ Status link_nodes(const GraphNodes& nodes, Distance distance, const VectorGraph*
     if (node % 16 == 0) BRAID_TRY(may_go_on());
     const std::array<const float*, 2> padded = {nodes.vectors[node], nullptr};
     graph.addPoint(static_cast<const void*>(padded.data()), node);
+    if (tally != nullptr) tally->done = node + 1;
   }
   const auto write = [&](base::ByteWriter& to, unsigned* list, std::size_t size) {
     const std::size_t used = graph.getListCount(list);
@@ -232,8 +233,8 @@ Status link_nodes(const GraphNodes& nodes, Distance distance, const VectorGraph*
 
 /// Nothing if the removal of nodes has left a much worse graph than the earlier one.
 Result<std::optional<std::string>> build_from(const GraphMembers& members, Metric metric,
-                                              const VectorGraph* earlier,
-                                              const MayGoOn& may_go_on) {
+                                              const VectorGraph* earlier, const MayGoOn& may_go_on,
+                                              Tally* tally) {
   BRAID_ASSIGN(
       const GraphNodes nodes,
       choose_nodes(members, earlier != nullptr ? earlier->nodes() : std::span<const float*>(),
@@ -246,8 +247,8 @@ Result<std::optional<std::string>> build_from(const GraphMembers& members, Metri
   }
   out.u32(static_cast<std::uint32_t>(nodes.vectors.size()));
   write_numbers(out, nodes.of_rows);
-  BRAID_TRY(
-      link_nodes(nodes, Distance(metric, members[0].vectors->dimensions), earlier, out, may_go_on));
+  BRAID_TRY(link_nodes(nodes, Distance(metric, members[0].vectors->dimensions), earlier, out,
+                       may_go_on, tally));
   const auto before = earlier != nullptr ? earlier->trailer() : VectorGraph::Trailer();
   const std::size_t removed = nodes.of_earlier.size() - nodes.kept;
   const std::size_t changed = before.unmeasured + removed + nodes.vectors.size() - nodes.kept;
@@ -305,12 +306,13 @@ Result<VectorGraph::Pointer> choose_earlier_graph(
 }
 
 Result<std::string> build_vector_graph(const GraphMembers& members, Metric metric,
-                                       const VectorGraph* earlier, const MayGoOn& may_go_on) {
+                                       const VectorGraph* earlier, const MayGoOn& may_go_on,
+                                       Tally* tally) {
   env::BuildMemory memory("a vector index");
   BRAID_TRY(memory.resize(kGraphBuildBytes * vector_count(members)));
-  BRAID_ASSIGN(auto body, build_from(members, metric, earlier, may_go_on));
+  BRAID_ASSIGN(auto body, build_from(members, metric, earlier, may_go_on, tally));
   if (!body) {
-    BRAID_ASSIGN(body, build_from(members, metric, nullptr, may_go_on));
+    BRAID_ASSIGN(body, build_from(members, metric, nullptr, may_go_on, tally));
   }
   return *std::move(body);
 }

@@ -11,6 +11,7 @@
 #include <set>
 
 #include "storage/search/distance.h"
+#include "storage/search/tally.h"
 #include "storage/search/vector_segment.h"
 
 namespace braid::search {
@@ -124,7 +125,8 @@ class VectorGraph {
 /// interruption loses little, the result may lack some members; pass it to the next call. Equal
 /// arguments give equal bytes. Requires: all vectors have one length, and each member has some.
 Result<std::string> build_vector_graph(const GraphMembers& members, Metric metric,
-                                       const VectorGraph* earlier, const MayGoOn& may_go_on);
+                                       const VectorGraph* earlier, const MayGoOn& may_go_on,
+                                       Tally* tally = nullptr);
 /// The candidate from which their graph is built fastest. Null if it is better to start anew.
 Result<VectorGraph::Pointer> choose_earlier_graph(
     const GraphMembers& members, std::span<const GraphMembers> candidates,

@@ -125,8 +125,8 @@ Status VectorGraphs::build(const GraphMembers& members, const MayGoOn& may_go_on
   BRAID_ASSIGN(auto earlier,
                search::choose_earlier_graph(members, graphs_, open_if_sound, may_go_on));
   while (true) {
-    BRAID_ASSIGN(std::string body,
-                 search::build_vector_graph(members, field_.metric, earlier.get(), may_go_on));
+    BRAID_ASSIGN(std::string body, search::build_vector_graph(members, field_.metric, earlier.get(),
+                                                              may_go_on, &tally));
     const GraphMembers built = search::VectorGraph::members_in(body);
     const std::string name = search::graph_name(built, field_);
     BRAID_TRY(folder_.put(name, search::graph_file(std::move(body), field_)));
