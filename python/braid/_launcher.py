@@ -102,7 +102,7 @@ def add_token(graph: str, actor: str) -> str:
         [_program(), "identity", "add-token", "--json", b"--actor=" + actor.encode(),
          private_folder(graph) / "identities.yaml"],
         stdin=subprocess.DEVNULL, capture_output=True, env=_environment(), check=False)
-    if done.returncode != 0:
+    if not done.stdout:  # the status is lost if SIGCHLD is ignored
         raise _error_in(done.stderr, done.returncode)
     return str(json.loads(done.stdout)["token"])
 

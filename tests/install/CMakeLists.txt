@@ -16,6 +16,11 @@ braid_python_tests(install configure LABELS install NO_BINARY)
 braid_python_tests(install deploy ARGS $<TARGET_FILE:braid> LABELS install TIMEOUT 300
   NO_BINARY)
 
+if(TARGET braid_python)
+  braid_python_test(install.serve check_serve.py ARGS ${PROJECT_SOURCE_DIR}/tests/server/bolt
+    LABELS install python bolt extended PACKAGE MAY_SKIP)
+endif()
+
 if(TARGET braid-sql AND EXISTS ${cedar_library} AND EXISTS ${PROJECT_SOURCE_DIR}/studio/node_modules)
   braid_python_tests(install licenses ARGS ${PROJECT_BINARY_DIR} $<TARGET_FILE:braid>
     LABELS install slow extended MAY_SKIP NO_BINARY)

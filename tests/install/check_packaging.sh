@@ -37,3 +37,7 @@ ls site/braid/{bin/braid-sql,lib/braid/lib{duckdb,braid_cedar}.so,licenses/NOTIC
 PYTHONPATH=site python3 -c 'import braid_command; braid_command.main()' init third.braid \
   --schema - <<<'node Item { size: I64 @key }'
 [[ -f third.braid/FORMAT ]]
+if compgen -G "$build/python/braid/_braid.*so" >/dev/null; then
+  cmake --install "$build" --component python --prefix "$scratch/site" >/dev/null
+  PYTHONPATH=$scratch/site python3 "$here/check_serve.py" "$here/../server/bolt" || (($? == 77))
+fi

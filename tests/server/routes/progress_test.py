@@ -42,10 +42,10 @@ class Progress(ServerCase):
     def check_load_and_merge(self):
         receipt, shown = self.on_terminal(LOAD)
         self.assertEqual(receipt["nodes_inserted"], ROWS)
-        self.assertRegex(shown, r"(?s)^reading.*writing nodes \[=+ +\] \d+ rows.*committing")
+        self.assertRegex(shown, r"(?s)^reading \[.* of \d+ KiB.*writing nodes \[=+ +\] \d+ of 30000 rows.*committing")
         receipt, shown = self.on_terminal("merge a")
         self.assertEqual(receipt["nodes_inserted"], ROWS)
-        self.assertRegex(shown, r"(?s)^comparing.*writing \[=+ *\] \d+ rows.*committing")
+        self.assertRegex(shown, r"(?s)^comparing.*writing \[=+ *\] \d+ of \d+ rows.*committing")
 
     def test_on_a_directory(self):
         self.check_load_and_merge()
@@ -63,7 +63,9 @@ class Progress(ServerCase):
         for command in (LOAD, "merge a", "backup saved"):
             done = self.start(command)
             self.assertEqual((done.returncode, done.stderr), (0, b""))
-        self.environment["TERM"] = "dumb"
+        self.environment["BRAID_PROGRESS"] = "0"
+        self.assertEqual(self.on_terminal("backup saved")[1], "")
+        self.environment |= {"TERM": "dumb", "BRAID_PROGRESS": "1"}
         self.assertEqual(self.on_terminal("backup saved")[1], "")
 
 
