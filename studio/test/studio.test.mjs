@@ -150,8 +150,12 @@ async function visitOtherPages() {
   await checkpoint("schema");
   await search("injected", "spoke");
   await checkpoint("search");
-  await field("Search in").selectOption("Part.shape");
+  await field("Search in").selectOption("Label Part");
   await search("[1, 0.5]", "wheel");
+  await click("Options");
+  await field("Filter").fill('{"name": "none"}');
+  await click("Search");
+  await see("No results");
   await visit("Work queues");
   await see(MARKUP);
   await checkpoint("work");
@@ -172,7 +176,7 @@ async function editSchemalessGraph() {
   await see("quantity");
   await visit("Query");
   await expandWheel();
-  await search("HUB", "hub");
+  await search("Where are the HUBS?", "hub");
   await click("Edit");
   await field("made").fill("2023-05-06");
   await click("Add property");

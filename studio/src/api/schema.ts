@@ -6,7 +6,6 @@ export interface Property {
   name: string;
   type: string;
   isKey?: boolean;
-  isFulltext?: boolean;
 }
 export interface GraphType {
   name: string;
@@ -47,12 +46,7 @@ function declarations(source: string) {
     }
     const [, name, type] = /^\s+(\w+): ([^@]+)/.exec(line) ?? [];
     if (name && type) {
-      properties.push({
-        name,
-        type: type.trim(),
-        isKey: /@key\b/.test(line),
-        isFulltext: /@fulltext\b/.test(line),
-      });
+      properties.push({ name, type: type.trim(), isKey: /@key\b/.test(line) });
     }
     const key = /^\s+@key\((.*)\)/.exec(line)?.[1]?.split(", ");
     for (const property of properties) property.isKey ||= key?.includes(property.name);

@@ -1,114 +1,170 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMutation } from "@tanstack/react-query";
-import { Search } from "lucide-react";
+import { Search, SlidersHorizontal } from "lucide-react";
 import { useState } from "react";
-import { type GraphApi, identifier, type Table } from "../api/client";
+import type { Body, GraphApi, Table } from "../api/client";
 import { useApi } from "../api/context";
-import { member, parseInput, type Row } from "../api/json";
-import type { Property, Schema } from "../api/schema";
+import { parseInput, stringify } from "../api/json";
+import { SAMPLED_TYPES, type Schema } from "../api/schema";
 import { Results } from "../graph/results";
 import { Form, PageHeading, Select } from "../ui/controls";
 import { Empty, Loaded } from "../ui/states";
 
 const LIMIT = 100;
+/** The label and the placeholder of each option. */
+const OPTIONS = {
+  where: ["Filter", '{"year": 2025}'],
+  vector: ["Vector", "[0.1, 0.2]"],
+  text_property: ["Text property", "Inferred"],
+  vector_property: ["Vector property", "Inferred"],
+  width: ["Width", "Measured"],
+} as const;
+type Option = keyof typeof OPTIONS;
+type Options = Partial<Record<Option, string>>;
+type Request = Omit<Body<"search">, "type">;
 
 interface Target {
   title: string;
   hint: string;
-  search: (api: GraphApi, text: string) => Promise<Table>;
+  /** Without any, the search is a scan for a substring. */
+  labels?: string[];
 }
 
-function rankedTarget(type: string, { name, type: valueType }: Property): Target {
-  const isVector = valueType.startsWith("Vector");
-  return {
-    title: `${type}.${name}`,
-    hint: isVector
-      ? `Finds the ${LIMIT} nodes nearest to a vector such as [0.1, 0.2], or to the embedding of a text.`
-      : `Finds the ${LIMIT} nodes that best match your words.`,
-    async search(api, text) {
-      const input =
-        isVector && text.startsWith("[")
-          ? { vector: parseInput(text, "the vector") as number[] }
-          : { text };
-      const property = isVector ? { vector_property: name } : { text_property: name };
-      const table = (await api.post("search", {
-        type,
-        branch: api.branch,
-        limit: LIMIT,
-        ...property,
-        ...input,
-      })) as Table;
-      if (isVector) return table;
-      const rows = table.rows.map((row) => ({
-        ...row,
-        text: member(row.node as Row, name),
-        score: Number(Number(row.score).toPrecision(3)),
-      }));
-      return { columns: ["node", "text", "score"], rows };
-    },
-  };
-}
-
-function scanTarget(label?: string): Target {
-  return {
-    title: label === undefined ? "All nodes" : `Label ${label}`,
-    hint: `Scans for the first ${LIMIT} properties that contain your text, ignoring case.`,
-    search: (api, text) =>
-      api.cypher(
-        `MATCH (node${label === undefined ? "" : `:${identifier(label)}`})
-       UNWIND keys(node) AS property
-       WITH node, property, toStringOrNull(node[property]) AS text
-       WHERE toLower(text) CONTAINS toLower($text)
-       RETURN node, property, text LIMIT ${LIMIT}`,
-        { text },
-      ),
-  };
-}
-
-function targetsOf(schema: Schema): Target[] {
-  if (!schema.isTyped) return [scanTarget(), ...schema.nodes.map(({ name }) => scanTarget(name))];
-  const ranked = (accepts: (property: Property) => unknown) =>
-    schema.nodes.flatMap((type) =>
-      type.properties.filter(accepts).map((one) => rankedTarget(type.name, one)),
-    );
+function targetsOf({ nodes }: Schema): [Target, ...Target[]] {
+  const hint = `Ranks nodes by a question, by a vector or by both, and shows the best ${LIMIT}.`;
+  const labels = nodes.filter(({ count }) => count > 0).map(({ name }) => name);
   return [
-    ...ranked((one) => one.isFulltext),
-    scanTarget(),
-    ...ranked((one) => !one.isFulltext && /^(String|Vector)/.test(one.type)),
+    { title: "All labels", hint, labels },
+    ...nodes.map(({ name }) => ({ title: `Label ${name}`, hint, labels: [name] })),
+    {
+      title: "Any value, by substring",
+      hint: `Scans for the first ${LIMIT} properties that contain your text, ignoring case.`,
+    },
   ];
+}
+
+function requestOf(input: string, options: Options): Request {
+  const given = (name: Option) => options[name]?.trim() || undefined;
+  const isVector = /^\[[-+\d\s.,eE]+\]$/.test(input) && !given("vector");
+  const json = (text: string | undefined, subject: string) => text && parseInput(text, subject);
+  return {
+    text: isVector || input === "" ? undefined : input,
+    vector: json(isVector ? input : given("vector"), "the vector") as Request["vector"],
+    where: json(given("where"), "the filter") as Request["where"],
+    width: json(given("width"), "the width") as Request["width"],
+    text_property: given("text_property"),
+    vector_property: given("vector_property"),
+  };
+}
+
+/** The scores of different labels are not comparable, so the best node of each comes first. */
+function interleaved(tables: Table[], warnings: string[]): Table {
+  const measure = tables[0]?.columns[1] ?? "score";
+  const sign = measure === "score" ? -1 : 1;
+  const hits = tables
+    .flatMap(({ rows }) => rows.map((row, rank) => ({ row, rank, value: Number(row[measure]) })))
+    .sort((a, b) => a.rank - b.rank || sign * (a.value - b.value));
+  const seen = new Set<string>();
+  const rows = hits
+    .filter(({ row }) => seen.size < LIMIT && seen.size < seen.add(stringify(row.node)).size)
+    .map(({ row, value }) => ({ ...row, [measure]: Number(value.toPrecision(3)) }));
+  const all = [...warnings, ...tables.flatMap((table) => table.warnings ?? [])];
+  return { columns: ["node", measure], rows, warnings: [...new Set(all)] };
+}
+
+/** A label that cannot be searched gives a warning, unless none can be. */
+async function rank(api: GraphApi, labels: string[], request: Request): Promise<Table> {
+  const [tables, failures, warnings]: [Table[], unknown[], string[]] = [[], [], []];
+  if (labels.length > SAMPLED_TYPES)
+    warnings.push(`only the first ${SAMPLED_TYPES} labels were searched; select another one`);
+  for (const type of labels.slice(0, SAMPLED_TYPES)) {
+    try {
+      const body = { type, branch: api.branch, limit: LIMIT, ...request };
+      tables.push((await api.post("search", body)) as Table);
+    } catch (error) {
+      failures.push(error);
+      warnings.push(`${type} was not searched: ${(error as Error).message}`);
+    }
+  }
+  if (tables.length === 0 && failures.length > 0) throw failures[0];
+  return interleaved(tables, warnings);
+}
+
+function scan(api: GraphApi, text: string): Promise<Table> {
+  return api.cypher(
+    `MATCH (node) UNWIND keys(node) AS property
+     WITH node, property, toStringOrNull(node[property]) AS text
+     WHERE toLower(text) CONTAINS toLower($text)
+     RETURN node, property, text LIMIT ${LIMIT}`,
+    { text },
+  );
+}
+
+function OptionFields({ value, onChange }: { value: Options; onChange: (next: Options) => void }) {
+  return (
+    <div className="row wrap">
+      {(Object.keys(OPTIONS) as Option[]).map((name) => (
+        <label key={name} className="row">
+          <span className="muted">{OPTIONS[name][0]}</span>
+          <input
+            size={name === "width" ? 8 : 14}
+            placeholder={OPTIONS[name][1]}
+            value={value[name] ?? ""}
+            onChange={(event) => onChange({ ...value, [name]: event.target.value })}
+          />
+        </label>
+      ))}
+    </div>
+  );
 }
 
 export function SearchPage({ schema }: { schema: Schema }) {
   const api = useApi();
   const targets = targetsOf(schema);
-  const [title, setTitle] = useState(targets[0]?.title);
+  const [title, setTitle] = useState(targets[0].title);
   const [text, setText] = useState("");
-  const target = targets.find((one) => one.title === title) ?? scanTarget();
-  const search = useMutation({ mutationFn: () => target.search(api, text.trim()) });
+  const [options, setOptions] = useState<Options>();
+  const { labels, ...target } = targets.find((one) => one.title === title) ?? targets[0];
+  const search = useMutation({
+    mutationFn: () =>
+      labels ? rank(api, labels, requestOf(text.trim(), options ?? {})) : scan(api, text.trim()),
+  });
   return (
     <>
       <PageHeading title="Search" hint={target.hint} />
-      <Form className="row" onSubmit={() => search.mutate()}>
-        <Select
-          label="Search in"
-          options={targets.map((one) => one.title)}
-          value={target.title}
-          onChange={setTitle}
-        />
-        <input
-          className="grow"
-          type="search"
-          aria-label="Search for"
-          placeholder="Search for…"
-          required
-          autoFocus
-          value={text}
-          onChange={(event) => setText(event.target.value)}
-        />
-        <button className="primary">
-          <Search />
-          Search
-        </button>
+      <Form className="stack" onSubmit={() => search.mutate()}>
+        <div className="row">
+          <Select
+            label="Search in"
+            options={targets.map((one) => one.title)}
+            value={target.title}
+            onChange={setTitle}
+          />
+          <input
+            className="grow"
+            type="search"
+            aria-label="Search for"
+            placeholder={labels ? "A question, some words or a vector" : "A part of a value"}
+            required={!labels || !options?.vector}
+            autoFocus
+            value={text}
+            onChange={(event) => setText(event.target.value)}
+          />
+          <button
+            type="button"
+            disabled={!labels}
+            aria-expanded={options !== undefined}
+            onClick={() => setOptions(options ? undefined : {})}
+          >
+            <SlidersHorizontal />
+            Options
+          </button>
+          <button className="primary">
+            <Search />
+            Search
+          </button>
+        </div>
+        {labels && options && <OptionFields value={options} onChange={setOptions} />}
       </Form>
       <section className="card fill">
         {search.isIdle ? (
