@@ -69,12 +69,15 @@ Result<Metric> declared_metric(std::span<const Annotation> annotations) {
 Status check_search_annotation(const Annotation& annotation, const TypeExpression& type) {
   if (annotation.name.text == "distance") {
     BRAID_TRY(declared_metric({&annotation, 1}));
-    if (type.shape == columnar::Shape::vector) return Unit{};
+    const bool has_floats =
+        type.kind == columnar::ScalarKind::f32 || type.kind == columnar::ScalarKind::f64;
+    if (type.shape == columnar::Shape::vector ||
+        (type.shape == columnar::Shape::list && (has_floats || columnar::is_integer(type.kind))))
+      return Unit{};
     return Error(ErrorCode::type_error, "@distance has no effect here; it applies to a Vector");
   }
   BRAID_TRY(declared_language({&annotation, 1}));
-  if (type.kind == columnar::ScalarKind::string && type.shape != columnar::Shape::list)
-    return Unit{};
+  if (type.kind == columnar::ScalarKind::string) return Unit{};
   return Error(ErrorCode::type_error, "@fulltext has no effect here; it applies to a String");
 }
 

@@ -24,11 +24,6 @@ bool has_own_index(const schema::RecordType& type, std::size_t property) {
       });
 }
 
-bool can_have_own_index(Kind kind, const columnar::PropertyType& type) {
-  if (kind == Kind::vector) return type.shape == columnar::Shape::vector;
-  return type.kind == columnar::ScalarKind::string && type.shape != columnar::Shape::list;
-}
-
 /// The properties that the index holds for searches of this kind.
 std::span<const std::string> searched_properties(Kind kind, const schema::NamedDeclaration& index) {
   using Declared = schema::NamedDeclaration::Kind;
@@ -94,6 +89,7 @@ Result<Field> field_of(Kind kind, const schema::RecordType& type, std::size_t pr
   }
   Field field{kind, property, has_own_index(type, property)};
   field.has_any_length = declared.type.shape == columnar::Shape::list;
+  field.is_indexed = field.is_indexed && !field.has_any_length;
   base::ByteWriter identity;
   identity.u64(declared.id.value);
   if (kind == Kind::text) {
@@ -109,7 +105,6 @@ Result<Field> field_of(Kind kind, const schema::RecordType& type, std::size_t pr
     identity.u8(static_cast<std::uint8_t>(field.metric));
     identity.u8(kVectorSegmentLayout);
   }
-  field.is_indexed = field.is_indexed && can_have_own_index(kind, declared.type);
   field.identity = base::xxh3_128(identity.view()).low;
   return field;
 }

@@ -150,13 +150,26 @@ class Choices(FolderCase):
             self.assertEqual(self.keys(graph, "dens"), [2])
             self.assertEqual(self.keys(graph, "dens", text_property="tags"), [1, 2])
 
-    def test_the_vector_is_chosen_by_length_and_then_by_index(self):
+    def test_the_vector_is_chosen_by_its_index_or_length(self):
         for graph in self.both():
             self.assertEqual(self.keys(graph, vector=[0, 0, 8]), [2, 1])
             error = self.fails(braid.Error, self.keys, graph, vector=[1, 0])
             self.assertIn("`a`, `c`", error.message)
             graph.execute("CREATE VECTOR INDEX v FOR (d:Doc) ON d.a")
             self.assertEqual([hit.distance for hit in graph.search("Doc", vector=[-3, 0])], [1, 2])
+
+    def test_a_typed_list_has_annotations_and_works_in_gq(self):
+        graph = self.enterContext(braid.init(self.path, """
+            node Doc { k: I64 @key  tags: [String] @fulltext("german")  v: [F64] @distance("dot") }
+            """))
+        graph.load([{"k": 1, "tags": ["Häuser"], "v": [1, 0]}, {"k": 2, "tags": [], "v": [5, 0]}],
+                   "Doc")
+        for _ in range(2):
+            self.assertEqual(self.keys(graph, "Haus"), [1])
+            found = graph.query("match { $d: Doc } return { $d.k } order { nearest($d.v, [1, 0]) } "
+                                "limit 2")
+            self.assertEqual(found.column(), [2, 1])
+            graph.command("optimize")
 
     def test_mistakes_are_named(self):
         for graph in self.both():

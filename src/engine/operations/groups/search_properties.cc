@@ -122,25 +122,19 @@ Result<std::size_t> SearchProperties::vector_length(const std::string& property)
 
 Result<SearchProperties::Names> SearchProperties::vectors(std::size_t length) const {
   const DeclaredProperties declared = declared_for(search::Kind::vector, snapshot_, label_);
-  Names fitting;
-  for (const std::string& name : declared.indexed) {
-    BRAID_ASSIGN(const std::size_t found, vector_length(name));
-    if (found == length) fitting.push_back(name);
-  }
-  if (!fitting.empty()) return fitting;
-  const bool is_schemaless = engine::snapshot_schema(snapshot_).is_schemaless();
-  Names candidates(declared.all.begin(), declared.all.end());
-  if (is_schemaless) {
+  const SearchedNames& preferred = declared.indexed.empty() ? declared.all : declared.indexed;
+  Names candidates(preferred.begin(), preferred.end());
+  if (candidates.size() == 1) return candidates;
+  if (preferred.empty() && engine::snapshot_schema(snapshot_).is_schemaless()) {
     BRAID_ASSIGN(candidates, keys());
   }
+  Names fitting;
   Names others;
   for (const std::string& name : candidates) {
     BRAID_ASSIGN(const std::size_t found, vector_length(name));
-    if (found != 0 || !is_schemaless) (found == length ? fitting : others).push_back(name);
+    if (found != 0 || !preferred.empty()) (found == length ? fitting : others).push_back(name);
   }
-  if (!fitting.empty()) return fitting;
-  return declared.indexed.empty() ? others
-                                  : Names(declared.indexed.begin(), declared.indexed.end());
+  return fitting.empty() ? others : fitting;
 }
 
 SearchProperties::Names SearchProperties::embeddings() const {

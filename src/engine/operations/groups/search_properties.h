@@ -21,7 +21,7 @@ class SearchProperties {
   // All results are sorted.
   /// Those with a full-text index; without any, all that may hold text.
   Result<Names> texts() const;
-  /// Those that hold vectors. It prefers the ones of this length, and then those with an index.
+  /// Those that hold vectors. It prefers the ones with an index, and then those of this length.
   Result<Names> vectors(std::size_t length) const;
   /// The vectors that Braid computes, if it has an endpoint to embed a question with.
   Names embeddings() const;

@@ -27,10 +27,14 @@ Result<ExpressionType> fit_nearest(const std::vector<Expression>& operands) {
   using columnar::Shape;
   const ExpressionType& field = operands[0].type;
   const ExpressionType& query = operands[1].type;
-  if (operands[0].op != Operator::property || !is_shape(field, Shape::vector))
+  const auto is_numbers = [](const ExpressionType& type) {
+    return is_shape(type, Shape::list) && is_number(value_type(type.value.kind));
+  };
+  if (operands[0].op != Operator::property ||
+      !(is_shape(field, Shape::vector) || is_numbers(field)))
     return wrong_argument(operands, 0, "a Vector property");
-  const bool is_numbers = is_shape(query, Shape::list) && is_number(value_type(query.value.kind));
-  if (query != field && !is_numbers && !is_text(query))
+  const bool fits = query == field || (is_numbers(field) && is_shape(query, Shape::vector));
+  if (!fits && !is_numbers(query) && !is_text(query))
     return wrong_argument(operands, 1, describe(field) + ", a list of numbers or a String");
   BRAID_TRY(check_optional(operands, 2, is_text, R"("l2", "cosine" or "dot")"));
   return value_type(columnar::ScalarKind::f32);
