@@ -7,6 +7,7 @@
 
 #include "engine/api/query_response.h"
 #include "engine/api/response.h"
+#include "engine/core/vector_warnings.h"
 #include "engine/operations/groups/multi_graph.h"
 #include "engine/operations/query_input.h"
 #include "engine/operations/reports.h"
@@ -146,15 +147,12 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
                                     {"replayed", committed.replayed},
                                     {"graphs", std::move(graphs)}});
   Value::List results;
-  Value::List warnings;
   for (std::size_t i = 0; i < committed.returned.size(); ++i) {
     const QueryResult& returned = committed.returned[i];
     if (returned.rows_unavailable) {
       results.emplace_back(json::object({{"statement", std::uint64_t{i + 1}},
                                          {"rows_unavailable", true},
                                          {"warning", returned.warnings.back()}}));
-    } else {
-      warnings.insert(warnings.end(), returned.warnings.begin(), returned.warnings.end());
     }
     if (returned.columns.empty()) continue;
     Value::List rows;
@@ -163,6 +161,11 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
         json::object({{"statement", std::uint64_t{i + 1}}, {"rows", std::move(rows)}}));
   }
   if (!results.empty()) json::set(out, "results", std::move(results));
+  Value::List warnings;
+  for (const Receipt& receipt : committed.receipts) {
+    for (std::string& text : engine::vector_warnings(receipt))
+      warnings.emplace_back(std::move(text));
+  }
   if (!warnings.empty()) json::set(out, "warnings", std::move(warnings));
   return out;
 }
@@ -174,7 +177,8 @@ shape::Fields spanning_update_shape() {
                            "nodes_deleted", "edges_inserted", "edges_updated", "edges_deleted"})
     receipt.push_back(shape::required(shape::integer(name)));
   return {shape::text("transaction", "The id of a multi-graph transaction"), shape::text("key"),
-          shape::flag("replayed"), shape::list(shape::object("graphs", receipt))};
+          shape::flag("replayed"), shape::list(shape::object("graphs", receipt)),
+          shape::list(shape::text("warnings"))};
 }
 
 Status answer_spanning_update(Call& call, const multi_graph::Statement& update) {
@@ -211,8 +215,7 @@ void add_multi_graph_routes(Routes& routes) {
                         list(object("graphs", graph, "The branch and conditions of each graph")),
                         flag("all"), shape::branch()},
                        limit_fields()),
-       .response =
-           join(spanning_update_shape(), {list(object("results", result)), list(text("warnings"))}),
+       .response = join(spanning_update_shape(), {list(object("results", result))}),
        .handle = handle_multi_graph});
   routes.push_back(
       {.name = "multi_graph_recover",

@@ -5,6 +5,7 @@
 
 #include "engine/api/query_response.h"
 #include "engine/core/access/snapshot_schema.h"
+#include "engine/core/vector_warnings.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/reports.h"
 #include "formats/json/json.h"
@@ -121,6 +122,8 @@ shape::Fields receipt_shape() {
        {"key_valid_until_ms", "version", "position", "sequence", "nodes_inserted", "nodes_updated",
         "nodes_deleted", "edges_inserted", "edges_updated", "edges_deleted"})
     receipt.push_back(required(integer(name)));
+  receipt.push_back(
+      shape::list(text("warnings", "About computed vectors; absent if there are none")));
   return {text("actor_id"), nullable(object("commit", commit_shape(), "Null if nothing changed")),
           object("receipt", std::move(receipt))};
 }
@@ -139,7 +142,10 @@ void add_receipt(Value::Object& body, const Receipt& receipt, const WriteOptions
   json::set(body, "actor_id", options.actor);
   json::set(body, "commit",
             receipt.commit ? Value(brief_commit(*receipt.commit, receipt.version)) : Value());
-  json::set(body, "receipt", receipt_value(receipt));
+  Value::Object fields = receipt_value(receipt);
+  if (const auto warnings = engine::vector_warnings(receipt); !warnings.empty())
+    json::set(fields, "warnings", text_list(warnings));
+  json::set(body, "receipt", std::move(fields));
 }
 
 Value conflict_list(const MergeResult& result) {

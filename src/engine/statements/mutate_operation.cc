@@ -8,6 +8,7 @@
 #include "engine/core/graph_calls.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/request_vectors.h"
+#include "engine/core/vector_warnings.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/import/in_transactions.h"
@@ -248,7 +249,9 @@ Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOption
 
 Result<StatementResult> Graph::execute(const Transaction& transaction,
                                        const MutateOptions& options) {
-  return engine::commit_with_operations(*this, transaction, options, true);
+  BRAID_ASSIGN(StatementResult done,
+               engine::commit_with_operations(*this, transaction, options, true));
+  return engine::with_vector_warnings(std::move(done));
 }
 
 }  // namespace braid

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <iterator>
+#include <limits>
 
 #include <fmt/format.h>
 
@@ -131,7 +133,9 @@ class VectorAssigner {
     const bool is_same_text = columnar::same_value(text, old_text);
     const Value* const given = assigned(embed.vector(), true);
     if (given != nullptr && !given->is_null()) {
-      if (!is_same_text && !old_text.is_null() && columnar::same_value(*given, old_vector))
+      // A client may have changed the types of the numbers, as JSON does.
+      if (!is_same_text && !old_text.is_null() && !old_vector.is_null() &&
+          floats_in(*given) == floats_in(old_vector))
         ++gaps_.stale;
       return Unit{};
     }
@@ -235,6 +239,25 @@ const std::string* embeddable_text(const Value& value) {
   return text == nullptr || text->empty() || value.tag() != Value::Tag::kNone ? nullptr : text;
 }
 
+Value::Vector floats_in(const Value& value) {
+  if (const auto* const vector = value.as<Value::Vector>()) return *vector;
+  const auto* const list = value.as<Value::List>();
+  if (list == nullptr) return {};
+  Value::Vector floats;
+  for (const Value& element : *list) {
+    const auto* const whole = element.as<std::int64_t>();
+    const auto* const real = element.as<double>();
+    if (whole != nullptr) {
+      floats.push_back(static_cast<float>(*whole));
+    } else if (real != nullptr && std::abs(*real) <= double{std::numeric_limits<float>::max()}) {
+      floats.push_back(static_cast<float>(*real));
+    } else {
+      return {};
+    }
+  }
+  return floats;
+}
+
 Result<Value> embedded_vector(const schema::NodeType& type, const schema::Embed& embed,
                               const Value& text, VectorSource& vectors) {
   const std::string* const characters = embeddable_text(text);
@@ -242,6 +265,7 @@ Result<Value> embedded_vector(const schema::NodeType& type, const schema::Embed&
   BRAID_ASSIGN(Value::Vector vector, vectors.vector_of(*characters, embed.model, embed.dimensions));
   if (vector.empty()) return Value();
   if (!type.is_schemaless) return Value(std::move(vector));
+  vectors.count_bytes(vector.size() * (sizeof(Value) - sizeof(float)));
   Value::List numbers;
   numbers.reserve(vector.size());
   for (const float number : vector) numbers.emplace_back(as_printed(number));

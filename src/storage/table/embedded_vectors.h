@@ -27,6 +27,8 @@ class VectorSource {
   /// Empty if the vector is not available.
   virtual Result<Value::Vector> vector_of(std::string_view text, std::string_view model,
                                           std::size_t dimensions) = 0;
+  /// Counts the memory that a vector takes in a row beyond its floats.
+  virtual void count_bytes(std::uint64_t /*bytes*/) {}
 };
 
 using Assignments = std::vector<std::pair<std::size_t, Value>>;
@@ -39,6 +41,9 @@ Embeds embeds_of(const schema::NodeType& type, const RowImage& row);
 
 /// Null unless the value is a text that has a vector: a string that is not empty.
 const std::string* embeddable_text(const Value& value);
+
+/// Empty unless the value is a vector, or a list of numbers that fit one.
+Value::Vector floats_in(const Value& value);
 
 /// The vector for this value of the text, in the form that the table stores. Null if there is none.
 Result<Value> embedded_vector(const schema::NodeType& type, const schema::Embed& embed,

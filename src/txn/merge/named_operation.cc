@@ -54,25 +54,32 @@ Result<PlannedCommit> plan_named(const history::Store& store, const history::Com
   return PlannedCommit{.catalog = catalog, .migration = std::move(migration)};
 }
 
-/// Warns if the planned schema has a new index whose vectors existing nodes lack.
-Status warn_of_missing_vectors(const history::Store& store, const table::Image& image,
-                               const schema::Schema& planned, std::vector<std::string>& warnings) {
+/// Warns of the existing nodes whose vectors a new index of the planned schema would compute.
+Status warn_of_existing_texts(const history::Store& store, const table::Image& image,
+                              const schema::Schema& planned, std::vector<std::string>& warnings) {
   const auto is_new = [&](const schema::Embed& embed) {
     const auto* const earlier = embed.index ? image.schema().named(embed.index->name) : nullptr;
     return embed.index != nullptr && (earlier == nullptr || *earlier != *embed.index);
   };
   std::uint64_t missing = 0;
+  std::uint64_t given = 0;
   for (const schema::NodeType& type : planned.node_types()) {
     if (std::ranges::none_of(type.embeds, is_new)) continue;
     BRAID_TRY(image.scan(type.id, [&](const table::StoredRow& stored) {
       for (const schema::Embed* const embed : table::embeds_of(type, stored.row)) {
         const std::vector<Value>& values = stored.row.values;
-        if (is_new(*embed) && table::value_of_member(values, embed->vector()).is_null() &&
+        if (is_new(*embed) &&
             table::embeddable_text(table::value_of_member(values, embed->text())) != nullptr)
-          ++missing;
+          ++(table::value_of_member(values, embed->vector()).is_null() ? missing : given);
       }
       return store.step_row();
     }));
+  }
+  if (given > 0) {
+    warnings.push_back(
+        fmt::format("the index keeps {} as given; if a text or the model has changed since, run "
+                    "`braid embed --all`",
+                    given == 1 ? "1 existing vector" : fmt::format("{} existing vectors", given)));
   }
   if (missing == 0) return Unit{};
   warnings.push_back(fmt::format(
@@ -115,8 +122,8 @@ Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
     result.returned.counts = count_named_changes(target.image.schema().document(), document);
     BRAID_ASSIGN(PlannedCommit planned, plan_named(store, target, document));
     if (planned.catalog != nullptr && schema::has_embedding_index(document)) {
-      BRAID_TRY(warn_of_missing_vectors(store, target.image, planned.catalog->schema(),
-                                        result.returned.warnings));
+      BRAID_TRY(warn_of_existing_texts(store, target.image, planned.catalog->schema(),
+                                       result.returned.warnings));
     }
     planned.rows.built.footprint.add(std::move(reads));
     return std::optional(std::move(planned));

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/write/stored_vectors.h"
 
-#include <cmath>
-#include <limits>
-
 #include "base/util/hash.h"
 #include "storage/table/named_constraints.h"
 
@@ -12,26 +9,6 @@ namespace {
 
 std::uint64_t hash_of_input(std::string_view text, std::string_view model, std::size_t dimensions) {
   return base::xxh3_128(text, base::xxh3_128(model, dimensions).low).low;
-}
-
-/// Empty unless the value is a vector, or a list of numbers that fit one.
-Value::Vector floats_in(const Value& value) {
-  if (const auto* const vector = value.as<Value::Vector>()) return *vector;
-  const auto* const list = value.as<Value::List>();
-  if (list == nullptr) return {};
-  Value::Vector floats;
-  for (const Value& element : *list) {
-    const auto* const whole = element.as<std::int64_t>();
-    const auto* const real = element.as<double>();
-    if (whole != nullptr) {
-      floats.push_back(static_cast<float>(*whole));
-    } else if (real != nullptr && std::abs(*real) <= double{std::numeric_limits<float>::max()}) {
-      floats.push_back(static_cast<float>(*real));
-    } else {
-      return {};
-    }
-  }
-  return floats;
 }
 
 }  // namespace
@@ -67,7 +44,7 @@ Result<Value::Vector> StoredVectors::vector_of(std::string_view text, std::strin
   if (!stored || embed->model != model) return Value::Vector();
   const std::vector<Value>& values = stored->row.values;
   const auto* const own = table::value_of_member(values, embed->text()).as<std::string>();
-  Value::Vector vector = floats_in(table::value_of_member(values, embed->vector()));
+  Value::Vector vector = table::floats_in(table::value_of_member(values, embed->vector()));
   if (own == nullptr || *own != text || vector.size() != dimensions) vector.clear();
   return vector;
 }

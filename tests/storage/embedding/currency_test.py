@@ -307,6 +307,15 @@ class Annotated(Kind, EndpointCase):
                     self.assert_warns(self.warnings(f"mutate --lang {language} -e", text))
                 self.assert_current(a="new", missing="a")
 
+    def test_graphql_and_multi_graph_routes_warn(self):
+        self.load([row("a", "old")])
+        self.configure(url="")
+        self.serve()
+        update = 'mutation { updateDoc(where: {name: {eq: "a"}}, set: {text: "new"}) { name } }'
+        self.assert_warns(self.post("graphql", {"query": update})["extensions"]["warnings"])
+        statements = [{"query": "MATCH (d:Doc) SET d.text = 'third'", "lang": "cypher"}]
+        self.assert_warns(self.post("multi-graph", {"statements": statements})["warnings"])
+
     def test_required_vector_refuses_a_new_text_without_an_endpoint(self):
         self.create(self.schema.replace("Vector(4)?", "Vector(4)"), [row("a", "old")])
         with self.offline():

@@ -5,6 +5,7 @@ import unittest
 
 from endpoint_case import EndpointCase, vector_of
 from server_case import BRAID
+from tiers import extended
 
 SETTINGS = "`vector.dimensions`: 4, `embed.source`: 'text'"
 
@@ -45,6 +46,29 @@ class Index(EndpointCase):
         self.refused("bad_request", "embed --type Other")
         self.assertEqual(self.json("embed --type Doc")["nodes_updated"], 1)
         self.assertEqual((self.requests[0]["model"], self.stored()), ("it's", {"x": vector_of("x")}))
+
+    def test_new_index_warns_of_vectors_that_it_did_not_compute(self):
+        self.cypher("CREATE (:Doc {text: 'x', v: [1, 2, 3, 4]})")
+        self.assertIn(b"keeps 1 existing vector", self.start("mutate -e", index()).stderr)
+        self.assertEqual(self.stored(), {"x": [1, 2, 3, 4]})
+
+    def test_lists_of_numbers_count_against_the_memory_limit(self):
+        self.cypher(index(SETTINGS.replace("4", "4096")))
+        self.refused("resource_limit", "mutate --memory 8M -e",
+                     "UNWIND range(1, 100) AS i CREATE (:Doc {text: toString(i)})")
+        self.assertEqual(self.sent(), [])
+
+    @extended
+    def test_load_in_pieces_and_its_bulk_merge(self):
+        self.cypher(index())
+        rows = [{"type": "Doc", "id": str(i), "data": {"text": str(i % 3)}} for i in range(17_000)]
+        self.load_without_vectors(*rows[:2])
+        self.braid("branch create side")
+        self.load(rows, "side", "merge")
+        self.cypher("MATCH (d:Doc {text: '0'}) SET d.text = 'new'")
+        self.merge("side")
+        self.assertCountEqual(self.query("MATCH (d:Doc) RETURN DISTINCT d.text, d.v"),
+                              [(text, vector_of(text)) for text in ("0", "1", "2", "new")])
 
     def test_invalid_declarations(self):
         self.cypher(index())

@@ -163,7 +163,9 @@ Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compi
                                              const Parameters& parameters) {
   last_run_ = {};
   const bool had_writes = has_writes();
+  const table::VectorGaps gaps = area_->vector_gaps();
   Result<QueryResult> result = run_statement(query, compiled, parameters);
+  if (result) area_->add_vector_warnings(gaps, *result);
   if (result && compiled && !had_writes && !is_replay_ && result->counts == StatementCounts{})
     add_empty_answer_warnings(*snapshot_, **compiled, parameters, *result);
   // An error may tell of any row, and a second run would stage other side effects.
@@ -247,7 +249,9 @@ Result<QueryResult> OpenTransaction::execute_front_end(const QueryText& query,
   BRAID_TRY(use_data());
   QueryResult returned;
   if (!is_replay_) {
+    const table::VectorGaps gaps = area_->vector_gaps();
     BRAID_ASSIGN(returned, front_end.stage(*this, query, parameters));
+    area_->add_vector_warnings(gaps, returned);
   }
   add_rows_to_digest(statement_digest(query, parameters));
   ++counts_.statements;

@@ -208,6 +208,8 @@ class Coordinator {
     multi_graph::Committed out{ended.id, options_.key, is_replay};
     for (const multi_graph::Entry::Member& member : ended.members) {
       BRAID_ASSIGN(commit::StoredReceipt stored, commit::decode_receipt(member.receipt));
+      const auto draft = std::ranges::find(drafts_, member.name, &Draft::name);
+      if (!is_replay && draft != drafts_.end()) stored.counts.vector_gaps = draft->vector_gaps();
       out.receipts.push_back(write::to_receipt({std::move(stored), is_replay}, options_.key));
     }
     return out;

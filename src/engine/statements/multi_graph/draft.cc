@@ -75,10 +75,8 @@ Result<QueryResult> Draft::run(const multi_graph::Statement& statement) {
                Script::of({statement.text, statement.name, statement.language, usual},
                           statement.parameters));
   BRAID_ASSIGN(const QueryText query, script.only());
-  const table::VectorGaps gaps = area_.vector_gaps();
   auto rows = run_text(query, statement);
   if (!rows) return script.placed(rows.error(), 0);
-  area_.add_vector_warnings(gaps, *rows);
   return rows;
 }
 

@@ -26,6 +26,7 @@ class Draft {
   GraphCore& core() const { return *snapshot_->core(); }
   const SnapshotCore& snapshot() const { return *snapshot_; }
   const MutateOptions& options() const { return options_; }
+  const table::VectorGaps& vector_gaps() const { return area_.vector_gaps(); }
 
   /// Stored in the record of prepare().
   commit::ReturnedRowsWriter& returned() { return returned_; }

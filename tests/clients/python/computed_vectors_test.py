@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Each kind of write warns of the vectors that it cannot compute."""
+
+import unittest
+import warnings
+
+from python_case import FolderCase
+
+import braid
+
+INDEX = ("CREATE VECTOR INDEX meaning FOR (n:Note) ON n.v "
+         "OPTIONS {indexConfig: {`vector.dimensions`: 2, `embed.source`: 'text'}}")
+CHANGE = "MATCH (n:Note) SET n.text = n.text + '!'"
+
+
+class WithoutAnEndpoint(FolderCase):
+    def test_writes_warn_and_unchanged_texts_keep_their_vectors(self):
+        graph = self.enterContext(braid.init(self.path))
+        graph.mutate(INDEX)
+        graph.load([{"id": 1, "text": "tea", "v": [1.0, 0.5]}], "Note")
+        with warnings.catch_warnings():
+            warnings.filterwarnings("error", ".*vector")
+            graph.load([{"id": 1, "text": "tea"}], "Note", mode="replace")
+        self.assertEqual(graph.query("MATCH (n:Note) RETURN n.v").column(), [[1.0, 0.5]])
+        with self.assertWarnsRegex(braid.QueryWarning, "1 vector was not computed"):
+            graph.mutate(CHANGE)
+        self.assertEqual(graph.query("MATCH (n:Note) RETURN keys(n)").column(), [["id", "text"]])
+        with self.assertWarnsRegex(braid.QueryWarning, "braid embed"), graph.transaction() as step:
+            step.mutate(CHANGE)
+        with self.assertWarnsRegex(braid.LoadWarning, "braid embed"):
+            graph.load([{"id": 2, "text": "bread"}], "Note")
+
+
+if __name__ == "__main__":
+    unittest.main()
