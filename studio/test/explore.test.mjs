@@ -192,6 +192,10 @@ async function seeWarnings() {
   await runQuery(page, "MATCH (n:Store) RETURN n.Nmae");
   await see("1 row");
   await field("Warnings").getByText("Nmae").waitFor();
+  await runQuery(page, "MATCH (:Order)-[:Placed]->(:Store) RETURN count(*)");
+  await field("Warnings").getByText("reverse the arrow").waitFor();
+  await runQuery(page, "MATCH (n:Order {id: '7'}) RETURN n");
+  await field("Warnings").getByText("Integer is compared with String").waitFor();
   await click("Sample");
   await see("A sample of the graph");
   assert.equal(await field("Warnings").count(), 0);
