@@ -91,7 +91,9 @@ Result<QueryResult> Draft::run_text(const QueryText& query,
   if (!compiled->is_query()) {
     BRAID_TRY(stage(mutation_request(core(), query, statement.parameters, options_, returned)));
   } else if (compiled->statement().mode == algebra::Statement::Mode::explain) {
-    return snapshot_->run(query, statement.parameters, {});
+    BRAID_ASSIGN(*returned, snapshot_->run(query, statement.parameters, {}));
+    returned->warnings.clear();  // they do not know the staged rows
+    return std::move(*returned);
   } else {
     // Planned like a write, so that it records what it reads.
     const auto vectors = make_vector_table(core(), request_for_write(core(), options_).limits);
