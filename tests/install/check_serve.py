@@ -23,13 +23,14 @@ STAFF = "MATCH (p:Person)-[:WORKS_AT]->(c:Company) RETURN p.id, c.id ORDER BY p.
 
 def run_agent(server, actor):
     user, password = server.auth(actor)
-    task = {"packages": str(PACKAGES), "person": PEOPLE[actor], "company": "Acme",
+    task = {"person": PEOPLE[actor], "company": "Acme",
             "text": f"{PEOPLE[actor]} works at Acme.",
             "connection": {"url": server.bolt_url, "username": user, "password": password,
                            "database": f"neo4j/{actor}"}}
     # LangChain sends traces to a service if the developer's environment says so.
-    schema = subprocess.check_output(["node", AGENT], input=json.dumps(task), text=True,
-                                     env={"PATH": os.environ["PATH"]}, timeout=300)
+    schema = subprocess.check_output(
+        ["node", "--input-type=module", "--eval", AGENT.read_text()], cwd=PACKAGES,
+        input=json.dumps(task), text=True, env={"PATH": os.environ["PATH"]}, timeout=300)
     assert "(:Person)-[:WORKS_AT]->(:Company)" in schema.replace(" ", ""), schema
 
 

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // An agent of check_serve.py. Standard input has its connection and the fact that it stores.
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
+import { Document } from "@langchain/core/documents";
+import { GraphDocument, Neo4jGraph, Node, Relationship } from "@langchain/neo4j";
 
-const { packages, connection, person, company, text } = JSON.parse(readFileSync(0, "utf8"));
-const require = createRequire(`${packages}/`);
-const { Document } = require("@langchain/core/documents");
-const { GraphDocument, Neo4jGraph, Node, Relationship } = require("@langchain/neo4j");
+const { connection, person, company, text } = JSON.parse(readFileSync(0, "utf8"));
 
 const graph = await Neo4jGraph.initialize(connection);
 const source = new Node({ id: person, type: "Person" });

@@ -42,7 +42,8 @@ class Progress(ServerCase):
     def check_load_and_merge(self):
         receipt, shown = self.on_terminal(LOAD)
         self.assertEqual(receipt["nodes_inserted"], ROWS)
-        self.assertRegex(shown, r"(?s)^reading \[.* of \d+ KiB.*writing nodes \[=+ +\] \d+ of 30000 rows.*committing")
+        self.assertRegex(shown, r"(?s)^reading \[.* of \d+ KiB.*"
+                                r"writing nodes \[=+ +\] \d+ of 30000 rows.*committing")
         receipt, shown = self.on_terminal("merge a")
         self.assertEqual(receipt["nodes_inserted"], ROWS)
         self.assertRegex(shown, r"(?s)^comparing.*writing \[=+ *\] \d+ of \d+ rows.*committing")
