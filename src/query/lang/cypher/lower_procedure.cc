@@ -28,6 +28,7 @@ constexpr std::string_view kMergeProcedures[] = {"apoc.merge.node", "apoc.merge.
                                                  "apoc.merge.relationship.eager"};
 
 constexpr std::string_view kListingProcedures[] = {"dbms.functions", "dbms.procedures"};
+constexpr std::string_view kLibraryListings[] = {"apoc.help", "gds.list"};
 
 TypeSet accepted_types(Procedure::Type type) {
   switch (type) {
@@ -54,6 +55,7 @@ std::vector<std::string_view> Lowerer::intrinsic_procedure_names() {
   names.insert(names.end(), std::begin(kSetVectorProcedures), std::end(kSetVectorProcedures));
   names.insert(names.end(), std::begin(kMergeProcedures), std::end(kMergeProcedures));
   names.insert(names.end(), std::begin(kListingProcedures), std::end(kListingProcedures));
+  names.insert(names.end(), std::begin(kLibraryListings), std::end(kLibraryListings));
   for (const BuiltInProcedure& procedure : kBuiltInProcedures) names.push_back(procedure.name);
   return names;
 }
@@ -259,6 +261,8 @@ ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, R
     check_arity(clause.name, clause.terms.size(), 0, 0, clause.span);
     return list_routines(clause, out);
   }
+  if (std::ranges::count(kLibraryListings, clause.name) > 0)
+    return list_library(clause, scope, out);
   const auto* found = std::ranges::find(kBuiltInProcedures, clause.name, &BuiltInProcedure::name);
   if (found == std::end(kBuiltInProcedures)) {
     if (const auto missing = missing_routine(clause.name, true, clause.span)) check(*missing);

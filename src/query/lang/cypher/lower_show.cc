@@ -160,28 +160,89 @@ Datum::Map routine_row(const std::string& name, const ShownRoutine& routine, boo
   return row;
 }
 
+ShownRoutines all_functions(algebra::ProcedureSignatures built_ins) {
+  ShownRoutines routines = shown_functions();
+  ShownRoutines implemented;
+  add_shown_procedures(built_ins, implemented);
+  for (auto& [name, routine] : implemented) {
+    routine.is_aggregate = name.starts_with(algebra::kAggregatePrefix);
+    if (routine.is_aggregate || name.starts_with(algebra::kFunctionPrefix))
+      routines[name.substr(name.find(' ') + 1)] = std::move(routine);
+  }
+  return routines;
+}
+
+ShownRoutines all_procedures(algebra::ProcedureSignatures built_ins, const auto& registered) {
+  ShownRoutines routines;
+  for (const std::string_view name : Lowerer::intrinsic_procedure_names()) routines[name] = {};
+  add_shown_procedures(built_ins, routines);
+  std::erase_if(routines, [](const auto& each) {
+    return each.first == "USE" || each.first.find(' ') != std::string_view::npos;
+  });
+  add_shown_procedures(registered, routines);
+  return routines;
+}
+
+/// A row of apoc.help() or gds.list().
+Datum::Map library_row(std::string_view name, const ShownRoutine& routine, bool is_function) {
+  const Datum::Map shown = routine_row(std::string(name), routine, is_function);
+  const auto column = [&shown](std::string_view wanted) {
+    return *std::ranges::find(shown, wanted, &Datum::Map::value_type::first);
+  };
+  const Datum type = Datum::view(is_function ? "function" : "procedure");
+  if (name.starts_with("gds."))
+    return {column("name"), column("description"), column("signature"), {"type", type}};
+  return {
+      {"type", type},
+      column("name"),
+      {"text", column("description").second},
+      column("signature"),
+      {"roles", {}},
+      {"writes", is_function ? Datum() : Datum::boolean(column("mode").second.text() != "READ")},
+      {"core", Datum::boolean(true)},
+      column("isDeprecated")};
+}
+
 }  // namespace
+
+ResultColumns Lowerer::list_library(const Clause& clause, const Scope& scope, Relation& out) {
+  if (!check_arity(clause.name, clause.terms.size(), 0, 1, clause.span)) return {};
+  const std::string library = clause.name.substr(0, clause.name.find('.') + 1);
+  const auto call = [](std::string_view function, std::vector<Expression> arguments) {
+    return algebra::call(functions::find(function)->scalar, std::move(arguments));
+  };
+  Expression wanted = algebra::literal(Datum::view(""));
+  if (!clause.terms.empty()) {
+    Expression given = lower_as(*clause.terms[0], kString, cited(clause.name), scope).value;
+    wanted = algebra::binary(Expression::Kind::coalesce, call("tolower", {std::move(given)}),
+                             std::move(wanted));
+  }
+  ResultColumns columns;
+  Datum::List rows;
+  for (const bool is_function : {false, true}) {
+    for (const auto& [name, routine] :
+         is_function ? all_functions(built_ins_) : all_procedures(built_ins_, procedures_)) {
+      if (!name.starts_with(library)) continue;
+      Datum::List values;
+      for (auto& [column, value] : library_row(name, routine, is_function)) {
+        if (rows.empty()) columns.push_back({column});
+        values.push_back(std::move(value));
+      }
+      rows.push_back(Datum::list(std::move(values)));
+    }
+  }
+  count_expansion(rows.size() * columns.size(), clause.span);
+  columns = unpack_rows(algebra::literal(Datum::list(std::move(rows))), std::move(columns), out);
+  const Slot name = std::ranges::find(columns, "name", &ResultColumn::name)->variable.slot;
+  emit(out, algebra::Filter{{call(
+                "contains", {call("tolower", {algebra::slot_value(name)}), std::move(wanted)})}});
+  return columns;
+}
 
 ResultColumns Lowerer::list_routines(const Clause& clause, Relation& out) {
   const bool lists_functions = clause.name.ends_with("functions");
-  ShownRoutines routines;
-  if (lists_functions) {
-    routines = shown_functions();
-    ShownRoutines implemented;
-    add_shown_procedures(built_ins_, implemented);
-    for (auto& [name, routine] : implemented) {
-      routine.is_aggregate = name.starts_with(algebra::kAggregatePrefix);
-      if (routine.is_aggregate || name.starts_with(algebra::kFunctionPrefix))
-        routines[name.substr(name.find(' ') + 1)] = std::move(routine);
-    }
-  } else {
-    for (const std::string_view name : intrinsic_procedure_names()) routines[name] = {};
-    add_shown_procedures(built_ins_, routines);
-    std::erase_if(routines, [](const auto& each) {
-      return each.first == "USE" || each.first.find(' ') != std::string_view::npos;
-    });
-    add_shown_procedures(procedures_, routines);
-  }
+  const ShownRoutines routines =
+      lists_functions ? all_functions(built_ins_) : all_procedures(built_ins_, procedures_);
   ResultColumns columns;
   Datum::List rows;
   for (const auto& [name, routine] : routines) {

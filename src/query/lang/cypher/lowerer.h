@@ -110,6 +110,8 @@ class Lowerer {
   // lower_show.cc
   ResultColumns lower_show(const Clause& clause, Scope& scope, Relation& out);
   ResultColumns list_routines(const Clause& clause, Relation& out);
+  /// apoc.help() and gds.list().
+  ResultColumns list_library(const Clause& clause, const Scope& scope, Relation& out);
 
   // lower_query.cc
   ResultColumns lower_branch(const Clauses& clauses, const Scope* outer, Context context,
