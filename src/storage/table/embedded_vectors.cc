@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/util/error_reason.h"
+#include "base/util/references.h"
 #include "base/value/document.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/schemaless.h"
@@ -306,17 +307,17 @@ void match_vectors_to_texts(const schema::NodeType& type, const RowImage& earlie
 }
 
 std::string missing_vectors_warning(std::uint64_t count) {
-  return fmt::format(
+  return base::plain(fmt::format(
       "{} not computed, because no embedding endpoint is configured, and a vector search omits a "
-      "node without one; set BRAID_EMBED_URL and run `braid embed`",
-      count == 1 ? "1 vector was" : fmt::format("{} vectors were", count));
+      "node without one; set BRAID_EMBED_URL and run <@embed>"_refs,
+      count == 1 ? "1 vector was" : fmt::format("{} vectors were", count)));
 }
 
 std::string stale_vectors_warning(std::uint64_t count) {
-  return fmt::format(
+  return base::plain(fmt::format(
       "{} kept although the text or label changed, and may be stale; omit the old vector from such "
-      "a write, or set BRAID_EMBED_URL and run `braid embed --all`",
-      count == 1 ? "1 vector was" : fmt::format("{} vectors were", count));
+      "a write, or set BRAID_EMBED_URL and run <@embed <all>>"_refs,
+      count == 1 ? "1 vector was" : fmt::format("{} vectors were", count)));
 }
 
 void add_vector_warnings(const VectorGaps& gaps, std::vector<std::string>& warnings) {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/util/assert.h"
+#include "base/util/references.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/required_format.h"
 #include "storage/table/embedded_vectors.h"
@@ -76,15 +77,15 @@ Status warn_of_existing_texts(const history::Store& store, const table::Image& i
     }));
   }
   if (given > 0) {
-    warnings.push_back(
-        fmt::format("the index keeps {} as given; if a text or the model has changed since, run "
-                    "`braid embed --all`",
-                    given == 1 ? "1 existing vector" : fmt::format("{} existing vectors", given)));
+    warnings.push_back(base::plain(
+        fmt::format("the index keeps {} as given; if a text or the model has changed since, "
+                    "run <@embed <all>>"_refs,
+                    given == 1 ? "1 existing vector" : fmt::format("{} existing vectors", given))));
   }
   if (missing == 0) return Unit{};
-  warnings.push_back(fmt::format(
-      "{} no vector yet, because a new index computes none for existing nodes; run `braid embed`",
-      missing == 1 ? "1 text has" : fmt::format("{} texts have", missing)));
+  warnings.push_back(base::plain(fmt::format(
+      "{} no vector yet, because a new index computes none for existing nodes; run <@embed>"_refs,
+      missing == 1 ? "1 text has" : fmt::format("{} texts have", missing))));
   return Unit{};
 }
 

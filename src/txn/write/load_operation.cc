@@ -177,6 +177,11 @@ class LoadAttempts {
 
   const table::VectorGaps& vector_gaps() const { return vector_gaps_; }
 
+  void report_gaps(commit::Outcome& outcome, const BadRows& bad_rows) const {
+    outcome.receipt.counts.vector_gaps = vector_gaps_;
+    std::ignore = warn_of_gaps(vector_gaps_, bad_rows);  // the load has succeeded in any case
+  }
+
   /// Reports the bad rows of a load that has failed with `error`, and returns the error.
   Error fail(Error error, const table::Image& image, BadRows& bad_rows) {
     error = with_embedding_remedy(error, image.schema(), writer_);
@@ -509,8 +514,7 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
                                  : commit_rows(load, forking, batch, options, root, branch.head);
   if (outcome && refresh == nullptr) store_load_topologies(writer, options, rows.size(), counter);
   if (!outcome) return load.fail_at_row(outcome.error(), image, bad_rows);
-  outcome->receipt.counts.vector_gaps = load.vector_gaps();
-  std::ignore = warn_of_gaps(load.vector_gaps(), bad_rows);  // the load has succeeded in any case
+  load.report_gaps(*outcome, bad_rows);
   return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
 }
 

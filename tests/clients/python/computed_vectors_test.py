@@ -4,9 +4,8 @@
 import unittest
 import warnings
 
-from python_case import FolderCase
-
 import braid
+from python_case import FolderCase
 
 INDEX = ("CREATE VECTOR INDEX meaning FOR (n:Note) ON n.v "
          "OPTIONS {indexConfig: {`vector.dimensions`: 2, `embed.source`: 'text'}}")

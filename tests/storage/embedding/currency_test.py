@@ -16,7 +16,8 @@ from raw_client import Client
 from server_case import BRAID
 
 INDEX = 'index meaning on node Doc (v) vector(cosine, 4) embed(text)\n'
-MISSING = "run `braid embed`"
+GRAPHQL = 'mutation { updateDoc(where: {name: {eq: "a"}}, set: {text: "new"}) { name } }'
+MISSING = "braid embed"
 OWN = [1, 2, 3, 4]
 
 
@@ -293,12 +294,13 @@ class Kind:
 
 
 class Annotated(Kind, EndpointCase):
-    schema = 'node Doc { name: String @key  text: String?  rank: I64?  v: Vector(4)? @embed("text") }'
+    schema = """node Doc { name: String @key  text: String?  rank: I64?
+                           v: Vector(4)? @embed("text") }"""
 
     def test_other_languages(self):
         for language, text in [
             ("gq", 'update Doc set { text: "new" } where name = "a"'),
-            ("graphql", 'mutation { updateDoc(where: {name: {eq: "a"}}, set: {text: "new"}) { name } }'),
+            ("graphql", GRAPHQL),
             ("sql", "UPDATE Doc SET text = 'new' WHERE name = 'a'"),
         ]:
             with self.subTest(language):
@@ -311,8 +313,7 @@ class Annotated(Kind, EndpointCase):
         self.load([row("a", "old")])
         self.configure(url="")
         self.serve()
-        update = 'mutation { updateDoc(where: {name: {eq: "a"}}, set: {text: "new"}) { name } }'
-        self.assert_warns(self.post("graphql", {"query": update})["extensions"]["warnings"])
+        self.assert_warns(self.post("graphql", {"query": GRAPHQL})["extensions"]["warnings"])
         statements = [{"query": "MATCH (d:Doc) SET d.text = 'third'", "lang": "cypher"}]
         self.assert_warns(self.post("multi-graph", {"statements": statements})["warnings"])
 

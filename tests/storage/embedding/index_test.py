@@ -11,7 +11,8 @@ SETTINGS = "`vector.dimensions`: 4, `embed.source`: 'text'"
 
 
 def index(settings=SETTINGS, name="meaning", pattern="(d:Doc)"):
-    return f"CREATE VECTOR INDEX {name} FOR {pattern} ON d.v OPTIONS {{indexConfig: {{{settings}}}}}"
+    options = f"{{indexConfig: {{{settings}}}}}"
+    return f"CREATE VECTOR INDEX {name} FOR {pattern} ON d.v OPTIONS {options}"
 
 
 class Index(EndpointCase):
@@ -45,7 +46,8 @@ class Index(EndpointCase):
         self.assertEqual(self.query(show), shown)
         self.refused("bad_request", "embed --type Other")
         self.assertEqual(self.json("embed --type Doc")["nodes_updated"], 1)
-        self.assertEqual((self.requests[0]["model"], self.stored()), ("it's", {"x": vector_of("x")}))
+        self.assertEqual(self.requests[0]["model"], "it's")
+        self.assertEqual(self.stored(), {"x": vector_of("x")})
 
     def test_new_index_warns_of_vectors_that_it_did_not_compute(self):
         self.cypher("CREATE (:Doc {text: 'x', v: [1, 2, 3, 4]})")
