@@ -77,7 +77,7 @@ foreach(layer IN ITEMS
     formats/input formats/json formats/output
     txn/commit txn/recovery txn/history txn/projection txn/write txn/domain txn/merge txn/maintenance
     query/datum query/plan query/runtime query/algorithms
-    query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql query/apoc
+    query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql query/apoc query/gds
     engine/core engine/statements engine/data engine/admin
     engine/operations engine/api engine/procedures engine/local
     server/config server/http server/packstream

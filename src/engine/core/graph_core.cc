@@ -4,6 +4,7 @@
 #include "base/env/memory_file_system.h"
 #include "base/env/real.h"
 #include "base/util/error_reason.h"
+#include "engine/core/projected_graphs.h"
 #include "engine/core/row_security/row_filters.h"
 #include "engine/core/shared_graph.h"
 #include "storage/archive/archived_log.h"
@@ -450,7 +451,9 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::root() {
     return present;
   }
   BRAID_TRY(check_open());
-  return follow_with_lease();
+  BRAID_ASSIGN(auto followed, follow_with_lease());
+  slot<ProjectedGraphs>().catalog->note_erasure(followed->layers->erased_at());
+  return followed;
 }
 
 Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {

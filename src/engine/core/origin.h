@@ -28,6 +28,8 @@ struct StatementOrigin {
 
 namespace engine {
 
+/// The branch of an image and its last position, without the rows that a transaction has staged.
+table::LineageStep committed_step(const table::Image& image, const manifest::Root& root);
 /// Source::origin for a statement that runs on `image` without a SnapshotCore.
 Result<StatementOrigin> origin_of(GraphCore& core, const CallerPointer& caller,
                                   const table::Image& image, bool is_in_sequencer);

@@ -32,7 +32,7 @@ algebra::ProcedureSignatures built_in_procedures() {
       apoc::expand_procedures(), apoc::meta_procedures(),   apoc::refactor_procedures(),
       apoc::system_procedures(), series_procedures(),       runtime::search_index_procedures(),
       declaration_procedures(),  branch_readers(),          server_readers(),
-      history_readers(),         apoc::name_procedures(),
+      history_readers(),         apoc::name_procedures(),   gds_procedures(),
   };
   static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {
       branch_commands(), periodic_commands(), schema_commands()};

@@ -100,6 +100,7 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   request.wants_profile = mode == Mode::profile;
   request.has_bolt_results = query.language == Language::kCypher && snapshot.caller() != nullptr &&
                              snapshot.caller()->has_bolt_results;
+  if (compiled.is_volatile()) request.effects = std::make_shared<runtime::EffectsHolder>();
   if (observe) observe(source, request);
   BRAID_TRY(run->execute(std::move(source), std::move(request)));
   return run;
@@ -109,14 +110,22 @@ Status QueryRun::execute(runtime::Source source, runtime::Request request) {
   keeps_profile_ = request.wants_profile && request.has_bolt_results;
   const bool returns_plan = request.wants_profile && !keeps_profile_;
   result_.columns = output_names(*plan_);
+  const auto effects = request.effects;
+  const bool changes = plan_->effect == algebra::Effect::changes;
   execution_.emplace(*plan_, std::move(source), std::move(request));
+  if (changes && !returns_plan) {  // its effects must not depend on how many rows the client reads
+    BRAID_ASSIGN(QueryResult all, collect());
+    result_ = std::move(all);
+    reasons_.clear();
+    execution_.reset();
+  }
   while (returns_plan && execution_) {
     BRAID_ASSIGN(const runtime::Rows rows, next());
     if (!rows.empty()) continue;
     result_ = plan_result(execution_->profile());
     execution_.reset();
   }
-  return Unit{};
+  return changes && effects->staged != effects->earlier ? effects->staged->publish() : Unit{};
 }
 
 Status QueryRun::open_stream(const SnapshotCore& snapshot, const QueryText& query,

@@ -28,19 +28,6 @@ bool is_generated_key(std::string_view key) {
          (key.starts_with(kBridgePrefix) && key.size() == kBridgePrefix.size() + 64);
 }
 
-/// Empty without row rules.
-std::string digest_of_row_rules(const Caller* caller) {
-  if (caller == nullptr || caller->rows == nullptr) return {};
-  base::ByteWriter writer;
-  writer.varint(caller->rows->rules.size());
-  for (const RowPolicy::Rule& rule : caller->rows->rules) {
-    writer.bytes(rule.type);
-    writer.bytes(rule.condition);
-  }
-  if (!columnar::put_cell(writer, caller->rows->parameters)) return "unknown";
-  return std::string(base::as_view(base::sha256(writer.view())));
-}
-
 bool has_graph_element(const Value& value) {
   if (value.tag() == Value::Tag::kNode || value.tag() == Value::Tag::kEdge) return true;
   const auto* const object = value.as<Value::Object>();
@@ -74,6 +61,18 @@ Result<bool> may_read_again(const history::Store& store,
 }
 
 }  // namespace
+
+std::string digest_of_row_rules(const Caller* caller) {
+  if (caller == nullptr || caller->rows == nullptr) return {};
+  base::ByteWriter writer;
+  writer.varint(caller->rows->rules.size());
+  for (const RowPolicy::Rule& rule : caller->rows->rules) {
+    writer.bytes(rule.type);
+    writer.bytes(rule.condition);
+  }
+  if (!columnar::put_cell(writer, caller->rows->parameters)) return "unknown";
+  return std::string(base::as_view(base::sha256(writer.view())));
+}
 
 bool stores_rows(const MutateOptions& options) {
   return options.stores_rows && !options.key.empty() && !is_generated_key(options.key);

@@ -23,6 +23,9 @@ class GraphCore;
 /// Braid's clients begin the keys that they generate with this.
 inline constexpr std::string_view kGeneratedKeyPrefix = "braid-auto-";
 
+/// Empty without row rules, and not a SHA-256 if they cannot be encoded. `caller` may be null.
+std::string digest_of_row_rules(const Caller* caller);
+
 /// Whether the caller gave the key, and so may need the rows again.
 bool stores_rows(const MutateOptions& options);
 /// Whether a run of the statement gives columns. It need not compile under the present schema.

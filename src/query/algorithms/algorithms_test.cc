@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "query/algorithms/similarity.h"
 #include "support/sim_time.h"
 
 namespace braid::algorithms {
@@ -29,14 +30,21 @@ void expect_all_to_fail(const Budget::Limits& limits, ErrorCode code) {
   const Digraph graph = ring(5000);
   const env::ManualClock manual_clock;
   Budget budget(manual_clock, limits);
-  EXPECT_EQ(failure(page_rank(graph, {}, budget)), code);
-  EXPECT_EQ(failure(betweenness(graph, {}, budget)), code);
+  const Team team(budget);
+  const NodeColumn ages(std::vector<double>(graph.size(), 1));
+  const Feature age{&ages};
+  EXPECT_EQ(failure(page_rank(graph, {}, {}, team)), code);
+  EXPECT_EQ(failure(additive_page_rank(graph, {}, {}, team)), code);
+  EXPECT_EQ(failure(betweenness(graph, {}, team)), code);
   EXPECT_EQ(failure(weak_components(graph, budget)), code);
   EXPECT_EQ(failure(strong_components(graph, budget)), code);
-  EXPECT_EQ(failure(louvain(graph, {}, budget)), code);
-  EXPECT_EQ(failure(count_triangles(graph, budget)), code);
+  EXPECT_EQ(failure(louvain(graph, {}, {}, team)), code);
+  EXPECT_EQ(failure(leiden(graph, all_vertices(graph.size()), {}, team)), code);
+  EXPECT_EQ(failure(propagate_labels(graph, all_vertices(graph.size()), {}, {}, team)), code);
+  EXPECT_EQ(failure(count_triangles(graph, team)), code);
   EXPECT_EQ(failure(core_numbers(graph, budget)), code);
-  EXPECT_EQ(failure(shortest_paths(graph, 0, budget)), code);
+  EXPECT_EQ(failure(node_similarity(graph, {}, {}, team)), code);
+  EXPECT_EQ(failure(nearest_neighbors({&age, 1}, {}, team)), code);
   EXPECT_TRUE(budget.hold(limits.memory_bytes).ok()) << "memory was not released";
 }
 

@@ -2,17 +2,13 @@
 // The algorithms that come from the Boost Graph Library.
 #define BOOST_ALLOW_DEPRECATED_HEADERS  // Boost 1.74 includes some of them itself
 
-#include <functional>
-#include <limits>
 #include <utility>
 
 #include <boost/graph/core_numbers.hpp>
-#include <boost/graph/dijkstra_shortest_paths_no_color_map.hpp>
 #include <boost/graph/strong_components.hpp>
 #include <boost/iterator/counting_iterator.hpp>
 #include <boost/iterator/transform_iterator.hpp>
 #include <boost/pending/disjoint_sets.hpp>
-#include <boost/property_map/function_property_map.hpp>
 
 #include "query/algorithms/algorithms.h"
 
@@ -127,21 +123,6 @@ Result<std::vector<std::uint64_t>> core_numbers(const Digraph& graph, Budget& bu
   boost::core_numbers(view, bgl::by_vertex(cores));
   BRAID_TRY(Status(view.status));
   return cores;
-}
-
-Result<PathTree> shortest_paths(const Digraph& graph, Vertex source, Budget& budget) {
-  datum::Reservation memory(budget);
-  BRAID_TRY(memory.grow(4 * sizeof(double) * graph.size()));
-  PathTree tree{std::vector<double>(graph.size()), std::vector<Vertex>(graph.size())};
-  const bgl::View view{graph, budget};
-  const auto weights = boost::make_function_property_map<bgl::Arc>(
-      [&graph](const bgl::Arc& arc) { return graph.weight(arc.position); });
-  boost::dijkstra_shortest_paths_no_color_map(
-      view, source, bgl::by_vertex(tree.parents), bgl::by_vertex(tree.distances), weights,
-      bgl::Index(), std::less<>(), std::plus<>(), std::numeric_limits<double>::infinity(), 0.0,
-      boost::default_dijkstra_visitor());
-  BRAID_TRY(Status(view.status));
-  return tree;
 }
 
 }  // namespace braid::algorithms

@@ -19,6 +19,12 @@ enum class Kind : std::uint8_t {
   betweenness,
   distances,
   shortest_path,
+  leiden,
+  degree,
+  clustering,
+  label_propagation,
+  nearest_neighbors,
+  node_similarity,
 };
 
 /// An algorithm that computes one number for each node:
@@ -33,13 +39,13 @@ struct Algorithm {
   bool takes_source = false;
   /// The options besides `labels` and `types`; `weight` implies `defaultWeight`. Unused entries are
   /// empty.
-  std::array<std::string_view, 5> options = {};
+  std::array<std::string_view, 6> options = {};
 };
 
 // clang-format off
 inline constexpr Algorithm kAlgorithms[] = {
     {Kind::page_rank, "algo.pageRank", "score", true, false,
-     {"direction", "weight", "damping", "tolerance", "maxIterations"}},
+     {"direction", "weight", "damping", "tolerance", "maxIterations", "sources"}},
     {Kind::weak_components, "algo.wcc", "component"},
     {Kind::strong_components, "algo.scc", "component"},
     {Kind::louvain, "algo.louvain", "community", false, false, {"weight", "resolution", "seed"}},
@@ -48,6 +54,12 @@ inline constexpr Algorithm kAlgorithms[] = {
     {Kind::betweenness, "algo.betweenness", "score", true, false,
      {"direction", "weight", "normalized", "samples", "seed"}},
     {Kind::distances, "algo.distances", "distance", true, true, {"direction", "weight"}},
+    {Kind::leiden, "algo.leiden", "community", false, false,
+     {"weight", "resolution", "seed", "maxLevels"}},
+    {Kind::degree, "algo.degree", "degree", true, false, {"direction", "weight"}},
+    {Kind::clustering, "algo.clustering", "coefficient", true, false, {"directed"}},
+    {Kind::label_propagation, "algo.labelPropagation", "community", false, false,
+     {"direction", "weight", "maxIterations", "synchronous"}},
 };
 // clang-format on
 

@@ -13,7 +13,7 @@ namespace braid::algorithms {
 using Vertex = std::uint32_t;
 inline constexpr Vertex kNoVertex = UINT32_MAX;
 
-/// It has no parallel arcs. An undirected graph has each arc in both directions, and a loop once.
+/// An undirected graph has each arc in both directions, and a loop once.
 struct Digraph {
   /// The arcs of vertex `v` are those from `offsets[v]` up to `offsets[v + 1]`.
   std::vector<std::size_t> offsets = {0};
@@ -39,6 +39,9 @@ struct Digraph {
   void finish_vertex() { offsets.push_back(targets.size()); }
 };
 
+/// For each vertex, the sum of the weights of its arcs.
+std::vector<double> weighted_degrees(const Digraph& graph);
+
 /// Numbers groups from 0 in the order of their first vertices, and returns how many there are.
 /// Requires: every entry is less than `groups.size()`.
 Vertex renumber_groups(std::vector<Vertex>& groups);
@@ -46,5 +49,7 @@ Vertex renumber_groups(std::vector<Vertex>& groups);
 std::vector<Vertex> all_vertices(Vertex count);
 /// A pseudorandom permutation that depends only on the arguments.
 std::vector<Vertex> shuffled_vertices(Vertex count, std::uint64_t seed);
+/// A pseudorandom number from 0 up to 1 that depends only on the arguments.
+double random_fraction(std::uint64_t seed, Vertex first, Vertex second = 0);
 
 }  // namespace braid::algorithms

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "query/algorithms/catalog.h"
@@ -15,6 +16,14 @@ namespace braid::algorithms {
 
 /// Sums and products of weights up to this limit cannot overflow.
 inline constexpr double kWeightMax = 1e100;
+
+/// How two nodes are compared.
+enum class Measure : std::uint8_t { jaccard, overlap, cosine, euclidean, pearson };
+/// In any case of letters.
+std::optional<Measure> measure_named(std::string_view name);
+
+/// The cutoff that leaves out only the pairs that have nothing in common.
+inline constexpr double kPositiveCutoff = 1e-42;
 
 struct Options {
   /// If unset, all nodes or edges are selected.
@@ -30,7 +39,30 @@ struct Options {
   std::uint64_t seed = 0;
   std::uint64_t samples = UINT64_MAX;
   bool is_normalized = false;
+  /// Of PageRank: a list of nodes, element ids, or pairs of one and its weight. Null: all nodes.
+  datum::Datum sources;
+  std::uint64_t levels_max = UINT64_MAX;
+  /// Louvain stops after a level that raises the modularity by less.
+  double gain_min = 0;
+  /// The randomness of Leiden's refinement.
+  double theta = 0.01;
+  bool is_synchronous = false;
+  /// Of the clustering coefficient.
+  bool is_directed = false;
+  // Of the similarities.
+  std::optional<std::string> property;
+  std::optional<Measure> measure;
+  std::uint64_t top_k = 10;
+  /// Less similar pairs are left out.
+  double cutoff = 0;
 };
+
+/// An entry of a list of PageRank's sources: a node, or a pair of a node and its weight.
+struct WeightedSource {
+  const datum::Datum& node;
+  double weight = 1;
+};
+Result<WeightedSource> weighted_source(const datum::Datum& entry, std::string_view option);
 
 /// `given` is a map or null. Errors: `type_error` {option}.
 Result<Options> parse_options(const Algorithm& algorithm, const datum::Datum& given);

@@ -3,13 +3,9 @@
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 
-#include <boost/graph/detail/d_ary_heap.hpp>
-#include <boost/property_map/vector_property_map.hpp>
-
+#include "query/algorithms/dijkstra.h"
 #include "query/algorithms/subgraph.h"
-#include "query/runtime/graph/changed_rows.h"
 #include "query/runtime/graph/element_map.h"
 #include "query/runtime/negative_rows.h"
 #include "query/runtime/schemaless/lazy_view.h"
@@ -17,9 +13,9 @@
 namespace braid::algorithms {
 namespace {
 
-class IncrementalDijkstra final : public PathSearch {
+class OnDemandSearch final : public PathSearch {
  public:
-  IncrementalDijkstra(runtime::GraphView& view, Options options, const SelectedTables& tables)
+  OnDemandSearch(runtime::GraphView& view, Options options, const SelectedTables& tables)
       : view_(view),
         options_(std::move(options)),
         tables_(tables.nodes),
@@ -28,16 +24,11 @@ class IncrementalDijkstra final : public PathSearch {
         memory_(view.context().budget) {}
 
   Result<Element> node_with_id(std::string_view element_id) override {
-    std::vector<Element> found;
     for (const TableId table_id : tables_) {
       runtime::TableReader& table = view_.table(table_id);
       const std::string prefix = runtime::GraphView::element_id_prefix(table);
       if (!element_id.starts_with(prefix)) continue;
-      const std::string_view id = element_id.substr(prefix.size());
-      BRAID_ASSIGN(found.emplace_back(), table.find(id));
-      BRAID_TRY(find_changed_by_id(view_, runtime::table_position(table.first()), id, found));
-    }
-    for (const Element node : found) {
+      BRAID_ASSIGN(const Element node, find_node(view_, table, element_id.substr(prefix.size())));
       BRAID_ASSIGN(const Vertex vertex, vertex_of(node));
       if (vertex != kNoVertex) return node;
     }
@@ -48,22 +39,20 @@ class IncrementalDijkstra final : public PathSearch {
     BRAID_ASSIGN(const Vertex from, vertex_of(source));
     BRAID_ASSIGN(const Vertex to, vertex_of(target));
     if (from == kNoVertex || to == kNoVertex) return std::optional<Found>();
-    if (reached_.empty() || reached_.front() != from) restart(from);
-    while (!nodes_[to].is_settled && !queue_.empty() && queue_.top() != to)
+    if (search_.reached().empty() || search_.reached().front() != from) search_.restart(from);
+    while (!search_.is_settled(to) && !search_.is_done() && search_.next() != to)
       BRAID_TRY(settle_next());
-    if (std::isinf(distances_[to])) return std::optional<Found>();
+    if (std::isinf(search_.distance(to))) return std::optional<Found>();
     datum::Datum::List path = {datum::Datum::packed(datum::Type::node, target)};
-    for (const Node* at = &nodes_[to]; at != &nodes_[from]; at = &nodes_[at->parent]) {
-      path.push_back(datum::Datum::packed(datum::Type::edge, at->edge));
-      path.push_back(datum::Datum::packed(datum::Type::node, nodes_[at->parent].element));
+    for (Vertex at = to; at != from; at = search_.parent(at)) {
+      path.push_back(datum::Datum::packed(datum::Type::edge, nodes_[at].edge));
+      path.push_back(datum::Datum::packed(datum::Type::node, nodes_[search_.parent(at)].element));
     }
     std::ranges::reverse(path);
-    return std::optional(Found{distances_[to], datum::Datum::path(std::move(path))});
+    return std::optional(Found{search_.distance(to), datum::Datum::path(std::move(path))});
   }
 
  private:
-  static constexpr double kUnreached = std::numeric_limits<double>::infinity();
-
   struct Node {
     Element element = runtime::kNoElement;
     /// From the parent.
@@ -72,20 +61,14 @@ class IncrementalDijkstra final : public PathSearch {
     /// Of the table in `tables_`.
     std::uint32_t rank = 0;
     std::uint32_t arcs = 0;
-    Vertex parent = kNoVertex;
     bool is_selected = false;
     bool has_arcs = false;
-    bool is_settled = false;
   };
   struct Arc {
     Vertex target = 0;
     double weight = 1;
     Element edge = runtime::kNoElement;
   };
-  using Distances = boost::vector_property_map<double>;
-  using Places = boost::vector_property_map<std::size_t>;
-  /// The queue of Boost's own search, which therefore breaks ties alike.
-  using Queue = boost::d_ary_heap_indirect<Vertex, 4, Places, Distances, std::less<>>;
 
   /// kNoVertex if it is not selected.
   Result<Vertex> vertex_of(Element element) {
@@ -95,21 +78,11 @@ class IncrementalDijkstra final : public PathSearch {
       const auto table = std::ranges::find(tables_, view_.table_of(element).type().id);
       nodes_.push_back(
           {.element = element, .rank = static_cast<std::uint32_t>(table - tables_.begin())});
-      distances_[vertex] = kUnreached;
+      search_.add_vertex();
       if (table == tables_.end()) return kNoVertex;
       BRAID_ASSIGN(nodes_.back().is_selected, is_selected(view_, options_, element));
     }
     return nodes_[vertex].is_selected ? vertex : kNoVertex;
-  }
-
-  void restart(Vertex source) {
-    for (const Vertex vertex : std::exchange(reached_, {source})) {
-      distances_[vertex] = kUnreached;
-      nodes_[vertex].is_settled = false;
-    }
-    queue_ = Queue(distances_, places_);
-    distances_[source] = 0;
-    queue_.push(source);
   }
 
   /// In the order of a Subgraph's arcs, with the lightest of parallel edges first.
@@ -144,20 +117,11 @@ class IncrementalDijkstra final : public PathSearch {
   }
 
   Status settle_next() {
-    const Vertex from = queue_.top();
+    const Vertex from = search_.next();
     if (!nodes_[from].has_arcs) BRAID_TRY(read_arcs(from));
-    queue_.pop();
-    nodes_[from].is_settled = true;
+    search_.settle();
     for (const Arc& arc : std::span(arcs_).subspan(nodes_[from].first_arc, nodes_[from].arcs)) {
-      const double distance = distances_[from] + arc.weight;
-      if (distance >= distances_[arc.target]) continue;
-      nodes_[arc.target].parent = from;
-      nodes_[arc.target].edge = arc.edge;
-      if (std::isinf(std::exchange(distances_[arc.target], distance))) {
-        queue_.push(reached_.emplace_back(arc.target));
-      } else {
-        queue_.update(arc.target);
-      }
+      if (search_.relax(from, arc.target, arc.weight)) nodes_[arc.target].edge = arc.edge;
     }
     return view_.context().budget.step(1 + nodes_[from].arcs);
   }
@@ -171,11 +135,7 @@ class IncrementalDijkstra final : public PathSearch {
   runtime::ElementMap vertices_;
   std::vector<Node> nodes_;
   std::vector<Arc> arcs_;
-  /// The source first.
-  std::vector<Vertex> reached_;
-  Distances distances_;
-  Places places_;
-  Queue queue_{distances_, places_};
+  Dijkstra search_;
   std::vector<runtime::Hop> hops_;
   /// With the ids of their targets.
   std::vector<std::pair<datum::Datum, Arc>> sorted_;
@@ -216,11 +176,11 @@ Result<std::unique_ptr<PathSearch>> PathSearch::open(runtime::GraphView& view, O
     if (!options.weight) break;
     BRAID_ASSIGN(const bool is_suspect, has_negative_weight(view, table, *options.weight, options));
     if (!is_suspect) continue;
-    BRAID_TRY(Subgraph::read(view, Kind::shortest_path, options));
+    BRAID_TRY(Subgraph::read(view, Kind::shortest_path, options, Team(view.context().budget)));
     break;
   }
   return std::unique_ptr<PathSearch>(
-      std::make_unique<IncrementalDijkstra>(view, std::move(options), tables));
+      std::make_unique<OnDemandSearch>(view, std::move(options), tables));
 }
 
 }  // namespace braid::algorithms

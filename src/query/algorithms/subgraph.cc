@@ -7,7 +7,34 @@
 
 #include <fmt/format.h>
 
+#include "query/algorithms/dijkstra.h"
+#include "query/plan/analysis.h"
+#include "query/runtime/graph/changed_rows.h"
+
 namespace braid::algorithms {
+namespace {
+
+using algebra::Direction;
+
+Folding folding_of(Kind kind, const Options& options) {
+  using enum Folding::Parallel;
+  using enum Folding::Loops;
+  switch (kind) {
+    case Kind::page_rank:
+    case Kind::louvain:
+    case Kind::leiden: return {added, once};
+    case Kind::degree:
+    case Kind::label_propagation: return {kept, twice};
+    case Kind::node_similarity: return {options.weight ? added : lightest, once};
+    default: return {lightest, dropped};
+  }
+}
+
+bool is_plain_weight(const datum::Datum& value) {
+  return value.is_number() && value.as_real() > 0 && value.as_real() <= kWeightMax;
+}
+
+}  // namespace
 
 Result<SelectedTables> read_tables(runtime::GraphView& view, const Options& options) {
   BRAID_ASSIGN(SelectedTables tables, select_tables(view.schema(), options));
@@ -54,48 +81,73 @@ Result<double> weight_of(runtime::GraphView& view, Kind kind, const Options& opt
       .with("edge", std::string(view.element_id(element).text()));
 }
 
-Subgraph::Subgraph(runtime::GraphView& view, Kind kind, Options options)
+Result<Element> find_node(runtime::GraphView& view, runtime::TableReader& table,
+                          std::string_view id) {
+  BRAID_ASSIGN(const Element stored, table.find(id));
+  if (stored != runtime::kNoElement && !view.changes().is_deleted(stored)) return stored;
+  std::vector<Element> changed;
+  BRAID_TRY(find_changed_by_id(view, runtime::table_position(table.first()), id, changed));
+  for (const Element node : changed) {
+    if (!view.changes().is_deleted(node)) return node;
+  }
+  return runtime::kNoElement;
+}
+
+Status read_property(runtime::GraphView& view, datum::Type type, std::span<const Element> elements,
+                     std::string_view name,
+                     const std::function<Status(std::size_t, const datum::Datum&)>& use) {
+  const std::size_t batch = view.context().options.batch_rows;
+  for (std::size_t first = 0; first < elements.size(); first += batch) {
+    const auto part = elements.subspan(first, std::min(batch, elements.size() - first));
+    BRAID_TRY(view.context().budget.step(part.size()));
+    BRAID_ASSIGN(const datum::Column values,
+                 view.property(datum::Column(type, {part.begin(), part.end()}), name));
+    for (std::size_t i = 0; i < part.size(); ++i) BRAID_TRY(use(first + i, values[i]));
+  }
+  return Unit{};
+}
+
+Error not_numeric(std::string_view property, std::string_view element_id, const NodeColumn& column,
+                  const datum::Datum& value) {
+  const bool is_numeric = NodeColumn().push_back(value);
+  return datum::invalid_argument(
+      fmt::format("the property `{}` of the node `{}` has the type {}; it must be {}", property,
+                  element_id, name_of(value.type()),
+                  is_numeric ? fmt::format("of the type {}, as for other nodes", column.type_name())
+                             : "a number, or a list of numbers without nulls"));
+}
+
+SelectedNodes::SelectedNodes(runtime::GraphView& view)
     : view_(view),
-      kind_(kind),
-      options_(std::move(options)),
       stored_vertices_(view.schema().node_types().size()),
-      node_memory_(view.context().budget),
-      edge_memory_(view.context().budget) {}
+      memory_(view.context().budget) {}
 
-Result<std::unique_ptr<const Subgraph>> Subgraph::read(runtime::GraphView& view, Kind kind,
-                                                       const Options& options) {
-  BRAID_ASSIGN(const SelectedTables tables, read_tables(view, options));
-  auto subgraph = std::make_unique<Subgraph>(view, kind, options);
-  for (const TableId table : tables.nodes) BRAID_TRY(subgraph->add_nodes(view.table(table)));
-  BRAID_TRY(subgraph->add_edges(tables.edges));
-  return std::unique_ptr<const Subgraph>(std::move(subgraph));
+Status SelectedNodes::read(const SelectedTables& tables, const Options& options) {
+  for (const TableId table : tables.nodes) BRAID_TRY(add_nodes(view_.table(table), options));
+  return Unit{};
 }
 
-Element Subgraph::edge(Vertex from, Vertex to) const {
-  const auto neighbors = digraph_.neighbors(from);
-  const auto offset = std::ranges::lower_bound(neighbors, to) - neighbors.begin();
-  return edges_[digraph_.begin(from) + static_cast<std::size_t>(offset)];
-}
-
-Vertex Subgraph::vertex_of(Element element) const {
+Vertex SelectedNodes::vertex_of(Element element) const {
   if (view_.changes().is_new(element)) {
     const auto found = created_vertices_.find(element);
     return found == created_vertices_.end() ? kNoVertex : found->second;
   }
   const std::vector<Vertex>& vertices = stored_vertices_[runtime::table_position(element)];
   if (vertices.empty()) return kNoVertex;
-  const table::RowNumber row = view_.table_of(element).number_of(element);
+  const table::RowNumber row = (element & runtime::kLocalBit) == 0
+                                   ? runtime::row_number(element)
+                                   : view_.table_of(element).number_of(element);
   return row < vertices.size() ? vertices[row] : kNoVertex;
 }
 
-Vertex Subgraph::find(std::string_view element_id) const {
+Vertex SelectedNodes::find(std::string_view element_id) const {
   const auto found = std::ranges::partition_point(
       nodes_, [&](Element element) { return view_.element_id(element).text() < element_id; });
   if (found == nodes_.end() || view_.element_id(*found).text() != element_id) return kNoVertex;
   return static_cast<Vertex>(found - nodes_.begin());
 }
 
-Status Subgraph::add_nodes(runtime::TableReader& table) {
+Status SelectedNodes::add_nodes(runtime::TableReader& table, const Options& options) {
   using Entry = std::pair<std::string_view, Element>;
   datum::Budget& budget = view_.context().budget;
   const runtime::Changes& changes = view_.changes();
@@ -104,7 +156,7 @@ Status Subgraph::add_nodes(runtime::TableReader& table) {
   datum::Reservation memory(budget);
   std::vector<Entry> entries;
   const auto add = [&](Element element) -> Status {
-    BRAID_ASSIGN(const bool is_wanted, is_selected(view_, options_, element));
+    BRAID_ASSIGN(const bool is_wanted, is_selected(view_, options, element));
     if (is_wanted) {
       BRAID_TRY(memory.grow(2 * sizeof(Entry)));
       entries.emplace_back(
@@ -127,7 +179,7 @@ Status Subgraph::add_nodes(runtime::TableReader& table) {
   }
   if (!std::is_sorted(entries.begin(), entries.end()))
     std::stable_sort(entries.begin(), entries.end());
-  BRAID_TRY(node_memory_.grow(sizeof(Vertex) * rows->end() + sizeof(Element) * entries.size()));
+  BRAID_TRY(memory_.grow(sizeof(Vertex) * rows->end() + sizeof(Element) * entries.size()));
   stored_vertices_[position].assign(rows->end(), kNoVertex);
   nodes_.reserve(nodes_.size() + entries.size());
   for (const auto& [id, element] : entries) {
@@ -139,50 +191,114 @@ Status Subgraph::add_nodes(runtime::TableReader& table) {
   return Unit{};
 }
 
-Status Subgraph::add_edges(const std::vector<TableId>& tables) {
-  const auto types = options_.types.value_or(std::vector<std::string>());
-  runtime::EdgeReader reader(view_, tables, options_.direction, types);
+Result<SelectedEdges> SelectedNodes::read_edges(const SelectedTables& tables,
+                                                const Options& options, bool wants_elements,
+                                                datum::Reservation& memory) const {
+  const auto types = options.types.value_or(std::vector<std::string>());
+  runtime::EdgeReader reader(view_, tables.edges, Direction::outgoing, types);
   BRAID_TRY(reader.expect(nodes_.size(), static_cast<double>(nodes_.size())));
-  digraph_.offsets.reserve(nodes_.size() + 1);
+  SelectedEdges out;
   std::vector<runtime::Hop> hops;
-  std::vector<Candidate> candidates;
-  for (const Element from : nodes_) {
+  for (Vertex source = 0; source < size(); ++source) {
     hops.clear();
-    candidates.clear();
-    BRAID_TRY(reader.append(from, runtime::kNoElement, hops));
+    BRAID_TRY(reader.append(nodes_[source], runtime::kNoElement, hops));
+    if (const std::size_t needed = out.edges.size() + hops.size(); needed > out.edges.capacity()) {
+      const std::size_t room = std::max(needed, 2 * out.edges.capacity());
+      BRAID_TRY(memory.grow((room - out.edges.capacity()) *
+                            (sizeof(Edge) + (wants_elements ? sizeof(Element) : 0))));
+      out.edges.reserve(room);
+      if (wants_elements) out.elements.reserve(room);
+    }
     for (const runtime::Hop& hop : hops) {
       const Vertex target = vertex_of(hop.node);
-      if (target == kNoVertex || (hop.node == from && !sums_weights())) continue;
-      candidates.push_back({target, 1, hop.edge});
-      if (options_.weight) {
-        BRAID_ASSIGN(candidates.back().weight, weight_of(view_, kind_, options_, hop.edge));
-      }
+      if (target == kNoVertex) continue;
+      out.edges.push_back({source, target});
+      if (wants_elements) out.elements.push_back(hop.edge);
     }
-    add_arcs(candidates);
-    BRAID_TRY(edge_memory_.resize(digraph_.bytes() + sizeof(Element) * edges_.capacity() +
-                                  (sizeof(runtime::Hop) + sizeof(Candidate)) * hops.capacity()));
   }
+  return out;
+}
+
+Subgraph::Subgraph(runtime::GraphView& view)
+    : view_(view),
+      nodes_(view),
+      edge_memory_(view.context().budget),
+      memory_(view.context().budget) {}
+
+Result<std::unique_ptr<const Subgraph>> Subgraph::read(runtime::GraphView& view, Kind kind,
+                                                       const Options& options, const Team& team) {
+  Options selection = options;
+  if (kind == Kind::nearest_neighbors) selection.types.emplace();
+  BRAID_ASSIGN(const SelectedTables tables, read_tables(view, selection));
+  auto out = std::make_unique<Subgraph>(view);
+  BRAID_TRY(out->nodes_.read(tables, selection));
+  const bool wants_paths = kind == Kind::shortest_path;
+  BRAID_ASSIGN(out->edges_, out->nodes_.read_edges(tables, selection, wants_paths || options.weight,
+                                                   out->edge_memory_));
+  if (options.weight) BRAID_TRY(out->read_weights(kind, options, out->edge_memory_));
+  BRAID_TRY(out->fold_edges(kind, options, team));
+  out->direction_ = options.direction;
+  if (!wants_paths) {
+    out->edges_ = SelectedEdges();
+    out->weights_ = std::vector<double>();
+    out->edge_memory_.clear();
+  }
+  return std::unique_ptr<const Subgraph>(std::move(out));
+}
+
+Status Subgraph::read_weights(Kind kind, const Options& options, datum::Reservation& memory) {
+  const bool drops_loops = folding_of(kind, options).loops == Folding::Loops::dropped;
+  BRAID_TRY(memory.grow(sizeof(double) * edges_.edges.size()));
+  weights_.resize(edges_.edges.size(), 1);
+  const auto use = [&](std::size_t i, const datum::Datum& value) -> Status {
+    if (is_plain_weight(value)) {
+      weights_[i] = value.as_real();
+    } else if (!drops_loops || edges_.edges[i].source != edges_.edges[i].target) {
+      BRAID_ASSIGN(weights_[i], weight_of(view_, kind, options, edges_.elements[i]));
+    }
+    return Unit{};
+  };
+  return read_property(view_, datum::Type::edge, edges_.elements, *options.weight, use);
+}
+
+Status Subgraph::fold_edges(Kind kind, const Options& options, const Team& team) {
+  EdgeList list{edges_.edges, weights_, options.direction};
+  Folding folding = folding_of(kind, options);
+  if (kind == Kind::page_rank) list.direction = algebra::reverse(list.direction);
+  if (options.is_directed) {  // a link then weighs 2 if it has edges in both directions
+    std::ranges::sort(edges_.edges);
+    list.edges = {edges_.edges.begin(), std::ranges::unique(edges_.edges).begin()};
+    folding.parallel = Folding::Parallel::added;
+  }
+  BRAID_ASSIGN(digraph_, fold(nodes_.size(), {&list, 1}, folding, team, memory_));
   return Unit{};
 }
 
-void Subgraph::add_arcs(std::vector<Candidate>& candidates) {
-  const bool keeps_edges = kind_ == Kind::shortest_path;
-  // Sorting by weight also fixes the order of floating-point additions.
-  std::sort(candidates.begin(), candidates.end(),
-            [&](const Candidate& left, const Candidate& right) {
-              if (left.target != right.target) return left.target < right.target;
-              if (left.weight != right.weight || !keeps_edges) return left.weight < right.weight;
-              return view_.element_id(left.edge).text() < view_.element_id(right.edge).text();
-            });
-  for (std::size_t i = 0; i < candidates.size();) {
-    Candidate arc = candidates[i];
-    for (++i; i < candidates.size() && candidates[i].target == arc.target; ++i) {
-      if (sums_weights()) arc.weight += candidates[i].weight;
+void Subgraph::find_tree_edges(const Dijkstra& search, std::vector<Element>& out) const {
+  // `out` first holds positions in `edges_`.
+  out.resize(nodes_.size());
+  for (const Vertex vertex : search.reached()) out[vertex] = runtime::kNoElement;
+  const auto offer = [&](Vertex from, Vertex to, std::size_t edge) {
+    if (from == to || search.parent(to) != from) return;
+    if (out[to] != runtime::kNoElement) {
+      const auto other = static_cast<std::size_t>(out[to]);
+      const bool is_better = !weights_.empty() && weights_[edge] != weights_[other]
+                                 ? weights_[edge] < weights_[other]
+                                 : view_.element_id(edges_.elements[edge]).text() <
+                                       view_.element_id(edges_.elements[other]).text();
+      if (!is_better) return;
     }
-    digraph_.add_arc(arc.target, arc.weight);
-    if (keeps_edges) edges_.push_back(arc.edge);
+    out[to] = static_cast<Element>(edge);
+  };
+  for (const Vertex source : search.reached()) {
+    for (const Edge& edge : std::ranges::equal_range(edges_.edges, source, {}, &Edge::source)) {
+      const auto position = static_cast<std::size_t>(&edge - edges_.edges.data());
+      if (direction_ != Direction::incoming) offer(source, edge.target, position);
+      if (direction_ != Direction::outgoing) offer(edge.target, source, position);
+    }
   }
-  digraph_.finish_vertex();
+  for (const Vertex vertex : std::span(search.reached()).subspan(1))
+    out[vertex] = edges_.elements[static_cast<std::size_t>(out[vertex])];
 }
 
 }  // namespace braid::algorithms

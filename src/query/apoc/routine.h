@@ -59,6 +59,7 @@ class Routine final : public runtime::ProcedureCursor {
   const Datum& operator[](std::size_t i) const { return (*arguments_)[i]; }
   /// Requires: the procedure is declared to write.
   runtime::GraphWriter& writer() { return *context_.writer; }
+  runtime::Context& context() { return context_; }
   const runtime::Source& source() const { return context_.source; }
   const runtime::Request& request() const { return context_.request; }
   Status emit(Datum::List row);

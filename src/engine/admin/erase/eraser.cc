@@ -10,6 +10,7 @@
 #include "engine/admin/erase/erased_entity.h"
 #include "engine/admin/erase/redaction.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/projected_graphs.h"
 #include "engine/statements/rdf/index_cache.h"
 #include "storage/directory/graph_directory.h"
 #include "storage/directory/lock_wait.h"
@@ -93,6 +94,7 @@ Result<EraseReport> Eraser::run_erasure() {
       return rows.empty() ? erase_name(gateway, *options_.actor_name) : erase_rows(gateway, rows);
     });
   });
+  core_.slot<ProjectedGraphs>().catalog->note_erasure(core_.roots_.get()->layers->erased_at());
   BRAID_TRY(erased);
   if (options_.dry_run || archive::archive_of(*core_.log_) == nullptr) return report_;
   if (const Status deleted = delete_old_files(); !deleted) {

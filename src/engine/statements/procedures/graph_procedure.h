@@ -21,6 +21,10 @@ Status emit_values(apoc::Routine& call, const runtime::Rows& rows);
 Result<std::string> revision_argument(const datum::Datum& given, std::string_view name,
                                       const StatementOrigin& origin, bool is_optional = false);
 Result<CommitId> commit_id_argument(const datum::Datum& given, std::string_view name);
+/// The graph of the statement as a Bolt client names it, with its branch unless that is `main`.
+std::string database_name(const StatementOrigin& origin);
+/// Whether this is that name, or an alias of it.
+bool names_own_database(const StatementOrigin& origin, std::string_view name);
 
 /// A command with its arguments.
 struct BoundCommand {
@@ -60,6 +64,7 @@ std::vector<CommandProcedure> branch_commands();
 std::vector<CommandProcedure> periodic_commands();
 std::vector<CommandProcedure> schema_commands();
 
+apoc::Procedures gds_procedures();
 apoc::Procedures series_procedures();
 apoc::Procedures declaration_procedures();
 

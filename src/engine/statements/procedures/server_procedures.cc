@@ -94,19 +94,7 @@ Status yield_databases(apoc::Routine& call, const StatementOrigin& origin) {
 
 Status check_used_database(apoc::Routine& call, const StatementOrigin& origin) {
   const std::string_view name = call[0].is_null() ? "" : call[0].text();
-  const std::size_t slash = name.find('/');
-  const std::string graph(name.substr(0, slash));
-  const std::string_view branch = slash == std::string_view::npos
-                                      ? std::string_view(manifest::kMainBranch)
-                                      : name.substr(slash + 1);
-  const ServerDescription server = described_server(origin);
-  const auto is_own = [&](const ServerDescription::Database& each) {
-    return each.name == server.database &&
-           (each.name == graph ||
-            std::ranges::count(database_aliases(server, each), Value(graph)) > 0);
-  };
-  if (!branch.empty() && branch == origin.branch && std::ranges::any_of(server.databases, is_own))
-    return Unit{};
+  if (names_own_database(origin, name)) return Unit{};
   return Error(ErrorCode::unsupported, "USE cannot switch to " + cypher::cited(name))
       .with("construct", "USE")
       .with("remedy", "name the graph and the branch in the session or the request");
@@ -242,6 +230,27 @@ Status terminate_transactions(apoc::Routine& call, const StatementOrigin& origin
 }
 
 }  // namespace
+
+std::string database_name(const StatementOrigin& origin) {
+  const bool is_plain = origin.branch.empty() || origin.branch == manifest::kMainBranch;
+  return described_server(origin).database + (is_plain ? "" : "/" + origin.branch);
+}
+
+bool names_own_database(const StatementOrigin& origin, std::string_view name) {
+  const std::size_t slash = name.find('/');
+  const std::string graph(name.substr(0, slash));
+  const std::string_view branch = slash == std::string_view::npos
+                                      ? std::string_view(manifest::kMainBranch)
+                                      : name.substr(slash + 1);
+  const ServerDescription server = described_server(origin);
+  const auto is_own = [&](const ServerDescription::Database& each) {
+    return each.name == server.database &&
+           (each.name == graph ||
+            std::ranges::count(database_aliases(server, each), Value(graph)) > 0);
+  };
+  return !branch.empty() && branch == origin.branch &&
+         std::ranges::any_of(server.databases, is_own);
+}
 
 apoc::Procedures server_readers() {
   using datum::Type;

@@ -4,6 +4,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
 #include "engine/core/handles.h"
+#include "engine/core/projected_graphs.h"
 #include "engine/statements/graphql/graphql_state.h"
 
 namespace braid::engine {
@@ -17,6 +18,7 @@ Result<Graph> Session::reader(const OpenOptions& options) {
   }
   reader_.reset();
   BRAID_ASSIGN(reader_, open_graph(path_, options));
+  share_projections(*reader_);
   return *reader_;
 }
 
@@ -25,9 +27,18 @@ void Session::reset() {
   writer_.reset();
 }
 
+void Session::share_projections(const Graph& opened) {
+  GraphCore& core = *Handles::core(opened);
+  auto& catalog = core.slot<ProjectedGraphs>().catalog;
+  if (projections_ && projected_graph_ == core.graph()) catalog = projections_;
+  projections_ = catalog;
+  projected_graph_ = core.graph();
+}
+
 Result<Graph> Session::writer(const OpenOptions& options) {
   if (!writer_) {
     BRAID_ASSIGN(writer_, open_graph(path_, options));
+    share_projections(*writer_);
     GraphCore& core = *Handles::core(*writer_);
     auto& state = core.slot<GraphqlSlot>().state;
     if (graphql_state_ && written_graph_ == core.graph()) state = graphql_state_;

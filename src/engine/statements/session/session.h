@@ -13,6 +13,10 @@
 
 #include "braid/graph.h"
 
+namespace braid::gds {
+class Catalog;
+}  // namespace braid::gds
+
 namespace braid::engine {
 
 class GraphqlState;
@@ -33,12 +37,17 @@ class Session {
   std::optional<Graph> take_writer() { return std::exchange(writer_, std::nullopt); }
 
  private:
+  void share_projections(const Graph& opened);
+
   const std::string path_;
   std::optional<Graph> reader_;
   std::optional<Graph> writer_;
   /// Staged transactions outlast the writable handle, but not the graph.
   std::shared_ptr<GraphqlState> graphql_state_;
   GraphId written_graph_;
+  /// Both handles use it.
+  std::shared_ptr<gds::Catalog> projections_;
+  GraphId projected_graph_;
 };
 
 }  // namespace braid::engine

@@ -92,10 +92,10 @@ const Registry& built_ins() {
   static const Registry kRegistry = [] {
     Registry registry;
     for (const auto add :
-         {add_aggregates, add_arithmetic, add_conversions, add_lists, add_mathematics,
-          add_normal_forms, add_value_type, add_strings, add_temporals, add_apoc_maps,
-          add_apoc_values, add_collections, add_similarity, add_spatial, add_text_functions,
-          add_time_formats, add_vectors})
+         {add_aggregates, add_arithmetic, add_conversions, add_gds_values, add_lists,
+          add_mathematics, add_normal_forms, add_value_type, add_strings, add_temporals,
+          add_apoc_maps, add_apoc_values, add_collections, add_similarity, add_spatial,
+          add_text_functions, add_time_formats, add_vectors})
       add(registry);
     for (const auto& [alias, name] : kAliases) {
       registry.definitions[alias] = registry.definitions.at(name);

@@ -155,6 +155,7 @@ void add_apoc_values(Registry& registry);
 void add_arithmetic(Registry& registry);
 void add_collections(Registry& registry);
 void add_conversions(Registry& registry);
+void add_gds_values(Registry& registry);
 void add_lists(Registry& registry);
 void add_mathematics(Registry& registry);
 void add_normal_forms(Registry& registry);

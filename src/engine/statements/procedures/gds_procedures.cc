@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tells the procedures `gds.*` whose projections a statement sees.
+#include "engine/core/graph_core.h"
+#include "engine/core/projected_graphs.h"
+#include "engine/statements/procedures/graph_procedure.h"
+#include "engine/statements/stored_rows.h"
+#include "query/gds/procedures.h"
+#include "txn/history/ancestry.h"
+
+namespace braid::engine {
+namespace {
+
+/// The head that the branch had at this position.
+Result<Value> commit_up_to(const history::Store& store, const history::Revision& head,
+                           Position position) {
+  if (!head) return Value();
+  if (head->position <= position) return Value(head->id.to_string());
+  history::AncestorWalk walk(store, /*has_all_parents=*/false);
+  walk.start_at(head);
+  while (true) {
+    BRAID_ASSIGN(const auto next, walk.next());
+    const history::Revision parent = next ? next->links.first_parent() : history::Revision();
+    if (!parent) return Value();
+    if (parent->position <= position) return Value(parent->id.to_string());
+  }
+}
+
+Result<gds::Scope> scope_of_statement(runtime::Context& context) {
+  if (!context.source.origin)
+    return Error(ErrorCode::unsupported, "only a statement can call the routines gds.*");
+  BRAID_ASSIGN(const StatementOrigin origin, context.source.origin());
+  const Permit permit(origin.graph);
+  // A query has been authorised for its snapshot, but a write need not have read.
+  BRAID_ASSIGN(GraphCore* const core,
+               permit.core({need::read(origin.branch).only_if(origin.root == nullptr)}));
+  BRAID_ASSIGN(const auto latest, core->root());
+  const Caller* const caller = permit.caller().get();
+  gds::Scope scope{.catalog = core->slot<ProjectedGraphs>().catalog,
+                   .owner = {caller != nullptr ? caller->actor : std::string()},
+                   .rules = digest_of_row_rules(caller),
+                   .erased_at = context.source.image.erased_at(),
+                   .commit = nullptr,
+                   .database = database_name(origin),
+                   .is_own_database = [origin](std::string_view name) {
+                     return origin.branch.empty() || names_own_database(origin, name);
+                   }};
+  if (!scope.rules.empty() && scope.rules.size() != sizeof(base::Digest))
+    return Error(ErrorCode::unsupported, "the parameters of the row rules nest too deeply");
+  history::Revision head = origin.head;
+  Position position = latest->position;
+  if (origin.root == nullptr) {
+    const table::LineageStep step = committed_step(context.source.image, *latest);
+    const manifest::Branch* const branch = latest->branch(step.branch);
+    if (branch == nullptr) return Error(ErrorCode::not_found, "the statement's branch was deleted");
+    scope.owner.branch = step.branch;
+    head = branch->head;
+    position = step.up_to;
+  } else if (origin.merged || origin.root->branch(origin.branch) == nullptr) {
+    for (const history::Revision& commit : {origin.head, origin.merged})
+      scope.owner.commit += commit ? commit->id.to_string() : "-";
+  } else {
+    scope.owner.branch = origin.root->branch(origin.branch)->incarnation;
+  }
+  scope.commit = [core, head, position] { return commit_up_to(core->store(), head, position); };
+  scope.catalog->note_erasure(latest->layers->erased_at());
+  // A later statement may have made a projection on a branch that is newer than `latest`.
+  scope.catalog->drop_if([&latest](const gds::Catalog::Key& key, const gds::Projection&) {
+    const std::optional<BranchIncarnation>& branch = key.first.branch;
+    return branch && branch->value <= latest->position.value && latest->branch(*branch) == nullptr;
+  });
+  return scope;
+}
+
+}  // namespace
+
+apoc::Procedures gds_procedures() { return gds::procedures(scope_of_statement); }
+
+}  // namespace braid::engine

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// The arguments of the procedure gds.graph.project, which have short and long forms.
+// Layer: gds. Threads: values.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "query/gds/config.h"
+#include "query/gds/edge_set_builder.h"
+
+namespace braid::gds {
+
+/// Stands for any label, type or property.
+inline constexpr std::string_view kWildcard = "*";
+
+struct PropertySpec {
+  /// Its name in the graph.
+  std::string source;
+  /// For a missing value.
+  datum::Datum fallback = {};
+  /// Of an edge's property, unless its type decides.
+  std::optional<Aggregation> aggregation = {};
+  Value shown = {};
+};
+
+/// Of a projected label or edge type.
+struct ElementSpec {
+  /// The label or type in the graph, or kWildcard.
+  std::string source;
+  std::map<std::string, PropertySpec> properties = {};
+  // Of an edge type.
+  algebra::Direction orientation = algebra::Direction::outgoing;
+  std::optional<Aggregation> aggregation = {};
+  /// The long form, without its properties.
+  Value::Object shown = {};
+};
+using ElementSpecs = std::map<std::string, ElementSpec>;
+
+/// `shared` holds the properties that all of the labels or types get.
+Result<ElementSpecs> parse_specs(const datum::Datum& given, const datum::Datum& shared,
+                                 bool is_edge);
+/// The long form.
+Value shown_specs(const ElementSpecs& specs);
+/// Reads NATURAL, REVERSE or UNDIRECTED.
+algebra::Direction read_orientation(Config& config);
+
+}  // namespace braid::gds

@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: Apache-2.0
+// The aggregate function gds.graph.project. Each row adds a source, and perhaps a target with an
+// edge to it. Nodes are numbered as they arrive, and sorted at the end.
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <tuple>
+#include <unordered_map>
+
+#include <fmt/format.h>
+
+#include "query/algorithms/subgraph.h"
+#include "query/datum/convert.h"
+#include "query/gds/call.h"
+#include "query/gds/edge_set_builder.h"
+#include "query/runtime/graph/element_map.h"
+
+namespace braid::gds {
+namespace {
+
+constexpr std::string_view kAggregateName = "gds.graph.project";
+constexpr double kMissingValue = std::numeric_limits<double>::quiet_NaN();
+
+/// The fourth argument. The arrays are for the source and the target.
+struct RowData {
+  std::array<Datum, 2> labels;
+  std::array<Datum, 2> properties;
+  Datum type;
+  Datum edge_properties;
+
+  static Result<RowData> of(const Datum& given) {
+    if (given.is_null()) return RowData{};
+    RowData out;
+    const std::array<std::pair<std::string_view, Datum*>, 6> places = {
+        {{"sourceNodeLabels", out.labels.data()},
+         {"targetNodeLabels", &out.labels[1]},
+         {"sourceNodeProperties", out.properties.data()},
+         {"targetNodeProperties", &out.properties[1]},
+         {"relationshipType", &out.type},
+         {"relationshipProperties", &out.edge_properties}}};
+    // Most rows spell every key exactly, and need no Config.
+    std::size_t found = 0;
+    for (const auto& [key, place] : places) {
+      const Datum* const value = given.is(Type::map) ? given.find(key) : nullptr;
+      if (value != nullptr) *place = *value;
+      found += value != nullptr ? 1 : 0;
+    }
+    if (given.is(Type::map) && found == given.entries().size()) return out;
+    Config config(given, fmt::format("the fourth argument of {}", kAggregateName));
+    for (const auto& [key, place] : places) *place = config.take(key);
+    BRAID_TRY(config.finish());
+    return out;
+  }
+};
+
+class ProjectionBuilder {
+ public:
+  ProjectionBuilder(Session& session, std::string name)
+      : session_(session),
+        graph_(session.context().graph),
+        watch_(session),
+        memory_(session.context().budget) {
+    out_.name = std::move(name);
+  }
+
+  const std::string& name() const { return out_.name; }
+
+  Status configure(const Datum& given) {
+    BRAID_TRY(session_.check_new(out_.name));
+    Config config(given, std::string(kAggregateName));
+    config.ignore_tuning();
+    undirected_ = config.names("undirectedRelationshipTypes", {});
+    config.names("inverseIndexedRelationshipTypes", {});
+    out_.configuration = config.effective();
+    return config.finish();
+  }
+
+  Status add_row(const Datum& source, const Datum& target, const Datum& given) {
+    if (source.is_null()) {
+      return datum::invalid_argument(
+          "the source of gds.graph.project is null; filter such rows out first");
+    }
+    BRAID_ASSIGN(const RowData data, RowData::of(given));
+    BRAID_ASSIGN(const Vertex from, add_node(source, data.labels[0], data.properties[0]));
+    if (target.is_null()) return Unit{};
+    BRAID_ASSIGN(const Vertex to, add_node(target, data.labels[1], data.properties[1]));
+    return add_edge({from, to}, data);
+  }
+
+  Result<Datum> finish() && {
+    BRAID_ASSIGN(const std::vector<Vertex> vertices, finish_nodes());
+    const auto lists = [this](std::string_view type) {
+      return std::ranges::count(undirected_, type) > 0;
+    };
+    for (const std::string& type : undirected_) {
+      if (type == "*" || edges_.contains(type) || edges_.empty()) continue;
+      return datum::invalid_argument(fmt::format(
+          "`undirectedRelationshipTypes` names `{}`, but no row has that `relationshipType`",
+          type));
+    }
+    if (edges_.empty()) edges_[std::string(kAll)] = {};
+    for (auto& [type, set] : edges_) {
+      set.is_undirected = lists("*") || lists(type);
+      if (type != kAll) set.stored_type = type;
+      for (Edge& edge : set.edges) edge = {vertices[edge.source], vertices[edge.target]};
+      for (auto& [key, values] : set.properties) values.resize(set.edges.size(), kMissingValue);
+      BRAID_ASSIGN(out_.edges[type], finish_edges(std::move(set), {}, session_.context().budget));
+    }
+    const Value result = make_fields({{"graphName", out_.name},
+                                      {"nodeCount", std::int64_t{out_.nodes->size()}},
+                                      {"relationshipCount", out_.edge_count()},
+                                      {"projectMillis", watch_.elapsed_ms()},
+                                      {"configuration", out_.configuration}});
+    BRAID_TRY(session_.add(std::move(out_)));
+    return datum::from_value(result);
+  }
+
+ private:
+  struct Node {
+    /// kNoElement for an integer that is the id of no node.
+    Element element = runtime::kNoElement;
+    std::int64_t number = 0;
+    bool has_labels = false;
+    bool has_properties = false;
+  };
+  struct Property {
+    NodeColumn values;
+    std::vector<Vertex> owners;
+  };
+
+  Result<Vertex> intern(Node node) {
+    constexpr std::size_t kNodeBytes = 128;
+    const auto next = static_cast<Vertex>(nodes_.size());
+    const bool is_number = node.element == runtime::kNoElement;
+    const Vertex vertex = is_number ? next : by_element_.insert(node.element, next);
+    if (vertex != next) return vertex;
+    if (!is_number) BRAID_TRY(graph_.check_exists(node.element));
+    nodes_.push_back(node);
+    BRAID_TRY(memory_.grow(kNodeBytes));
+    return vertex;
+  }
+
+  Result<Vertex> resolve(const Datum& value) {
+    if (value.is(Type::node)) return intern({value.bits()});
+    if (value.is(Type::string)) {
+      BRAID_ASSIGN(const Element node, node_with_id(graph_, value));
+      if (node != runtime::kNoElement) return intern({node});
+      return datum::invalid_argument(fmt::format("no node has the id `{}`", value.text()));
+    }
+    if (!value.is(Type::integer) || value.bits() < 0)
+      return datum::wrong_type(kAggregateName, "a Node, its id or an integer of at least 0", value);
+    const auto [known, is_new] = by_number_.try_emplace(value.bits(), kNoVertex);
+    if (!is_new) return known->second;
+    Node node{.number = value.bits()};
+    if (session_.context().has_integer_ids) {
+      BRAID_ASSIGN(node.element, node_with_id(graph_, value));
+    }
+    BRAID_ASSIGN(known->second, intern(node));
+    return known->second;
+  }
+
+  /// The first row that gives a node labels, or properties, decides them.
+  Result<Vertex> add_node(const Datum& value, const Datum& labels, const Datum& properties) {
+    BRAID_ASSIGN(const Vertex vertex, resolve(value));
+    if (!labels.is_null() && !nodes_[vertex].has_labels) BRAID_TRY(add_labels(vertex, labels));
+    if (properties.is_null() || nodes_[vertex].has_properties) return vertex;
+    if (!properties.is(Type::map))
+      return datum::wrong_type(kAggregateName, "a Map of node properties", properties);
+    nodes_[vertex].has_properties = !properties.entries().empty();
+    for (const auto& [key, number] : properties.entries()) {
+      Property& property = properties_[key];
+      const std::uint64_t before = property.values.bytes();
+      if (!property.values.push_back(number))
+        return algorithms::not_numeric(key, name_of_node(vertex), property.values, number);
+      property.owners.push_back(vertex);
+      const std::uint64_t after = std::max(before, property.values.bytes());
+      BRAID_TRY(memory_.grow((2 * (after - before)) + sizeof(Vertex)));
+    }
+    return vertex;
+  }
+
+  Status add_labels(Vertex vertex, const Datum& given) {
+    std::optional<std::vector<std::string>> names = strings_in(given);
+    if (given.is(Type::boolean)) names.emplace();
+    if (given.is_true() && nodes_[vertex].element != runtime::kNoElement) {
+      BRAID_ASSIGN(const auto own, graph_.labels(nodes_[vertex].element));
+      names->assign(own.begin(), own.end());
+    }
+    if (!names) return datum::wrong_type(kAggregateName, "a label or a list of labels", given);
+    nodes_[vertex].has_labels = !names->empty();
+    for (const std::string& label : *names) labels_[label].push_back(vertex);
+    return memory_.grow(2 * sizeof(Vertex) * names->size());
+  }
+
+  Status add_edge(Edge edge, const RowData& data) {
+    if (!data.type.is_null() && !data.type.is(Type::string))
+      return datum::wrong_type("`relationshipType`", "a String", data.type);
+    const std::string_view type =
+        data.type.is_null() || data.type.text() == "*" ? kAll : data.type.text();
+    auto found = edges_.find(type);
+    if (found == edges_.end()) found = edges_.try_emplace(std::string(type)).first;
+    EdgeSet& set = found->second;
+    std::uint64_t bytes = 2 * sizeof(Edge);
+    if (const Datum& given = data.edge_properties; !given.is_null()) {
+      if (!given.is(Type::map))
+        return datum::wrong_type("`relationshipProperties`", "a Map", given);
+      for (const auto& [key, value] : given.entries()) {
+        if (!value.is_null() && !value.is_number())
+          return datum::wrong_type(fmt::format("the edge property `{}`", key), "a number", value);
+        std::vector<double>& values = set.properties[key];
+        bytes += 2 * sizeof(double) * (set.edges.size() + 1 - values.size());
+        values.resize(set.edges.size(), kMissingValue);
+        values.push_back(value.is_null() ? kMissingValue : value.as_real());
+      }
+    }
+    set.edges.push_back(edge);
+    return memory_.grow(bytes);
+  }
+
+  std::string name_of_node(Vertex vertex) const {
+    const Node& node = nodes_[vertex];
+    return node.element == runtime::kNoElement
+               ? std::to_string(node.number)
+               : std::string(graph_.element_id(node.element).text());
+  }
+
+  /// Adds the nodes in the order of their element ids, and returns their numbers of arrival.
+  std::vector<Vertex> sort_nodes(NodeSet& set) const {
+    const std::size_t tables = graph_.schema().node_types().size();
+    std::vector<std::vector<std::pair<Datum, Vertex>>> by_table(tables + 1);
+    for (Vertex vertex = 0; vertex < nodes_.size(); ++vertex) {
+      const Node& node = nodes_[vertex];
+      if (node.element == runtime::kNoElement) {
+        by_table.back().emplace_back(Datum::string(NodeSet::id_of_number(node.number)), vertex);
+      } else {
+        by_table[runtime::table_position(node.element)].emplace_back(graph_.id(node.element),
+                                                                     vertex);
+      }
+    }
+    std::vector<std::pair<std::string, std::size_t>> prefixes = {{"", tables}};
+    for (std::size_t position = 0; position < tables; ++position)
+      prefixes.emplace_back(runtime::GraphView::element_id_prefix(graph_.table_at(position)),
+                            position);
+    std::ranges::sort(prefixes);
+    std::vector<Vertex> arrivals;
+    for (const auto& [prefix, position] : prefixes) {
+      std::ranges::sort(by_table[position], {}, [](const auto& each) { return each.first.text(); });
+      std::optional<TableId> table;
+      if (position < tables) table = graph_.schema().node_types()[position].id;
+      for (const auto& [id, vertex] : by_table[position]) {
+        set.add(table, prefix, id.text());
+        arrivals.push_back(vertex);
+      }
+    }
+    return arrivals;
+  }
+
+  /// Returns the vertex of each node, by its number of arrival.
+  Result<std::vector<Vertex>> finish_nodes() {
+    NodeSet set;
+    const std::vector<Vertex> arrivals = sort_nodes(set);
+    std::vector<Vertex> vertices(arrivals.size());
+    for (Vertex vertex = 0; vertex < arrivals.size(); ++vertex) {
+      vertices[arrivals[vertex]] = vertex;
+      if (!nodes_[arrivals[vertex]].has_labels)
+        labels_[std::string(kAll)].push_back(arrivals[vertex]);
+    }
+    for (auto& [label, members] : labels_) {
+      for (Vertex& member : members) member = vertices[member];
+      std::ranges::sort(members);
+      set.labels[label].assign(members.begin(), std::ranges::unique(members).begin());
+    }
+    for (auto& [key, property] : properties_) {
+      BRAID_TRY(session_.context().budget.poll());
+      std::vector<Vertex> positions(vertices.size(), kNoVertex);
+      for (Vertex i = 0; i < property.owners.size(); ++i)
+        positions[vertices[property.owners[i]]] = i;
+      NodeProperty& finished = out_.properties[key];
+      finished.values = held(std::exchange(property.values, {}).gather(positions));
+      BRAID_TRY(memory_.grow(finished.values->bytes()));
+      for (const auto& [label, members] : set.labels) {
+        if (std::ranges::any_of(members, [&](Vertex each) { return positions[each] != kNoVertex; }))
+          finished.labels.insert(label);
+      }
+    }
+    set.finish();
+    out_.nodes = held(std::move(set));
+    return vertices;
+  }
+
+  Session& session_;
+  runtime::GraphView& graph_;
+  Stopwatch watch_;
+  datum::Reservation memory_;
+  Projection out_;
+  std::vector<std::string> undirected_;
+  std::vector<Node> nodes_;
+  runtime::ElementMap by_element_;
+  std::unordered_map<std::int64_t, Vertex> by_number_;
+  std::map<std::string, std::vector<Vertex>> labels_;
+  std::map<std::string, Property> properties_;
+  std::map<std::string, EdgeSet, std::less<>> edges_;
+};
+
+class ProjectionAccumulator final : public datum::Accumulator {
+ public:
+  ProjectionAccumulator(runtime::Context& context, ScopeFinder find_scope)
+      : context_(context), find_scope_(find_scope) {}
+
+  Status add(std::span<const datum::ColumnPointer> arguments, std::span<const std::uint32_t> groups,
+             std::size_t group_count) override {
+    builders_.resize(group_count);
+    for (std::size_t row = 0; row < groups.size(); ++row) {
+      const auto argument = [&](std::size_t i) {
+        return i < arguments.size() ? (*arguments[i])[row] : Datum();
+      };
+      const Datum name = argument(0);
+      if (!name.is(Type::string)) return datum::wrong_type("`graphName`", "a String", name);
+      std::unique_ptr<ProjectionBuilder>& builder = builders_[groups[row]];
+      if (builder == nullptr) {
+        BRAID_ASSIGN(Session* const session, Session::of(context_, find_scope_));
+        builder = std::make_unique<ProjectionBuilder>(*session, std::string(name.text()));
+        BRAID_TRY(builder->configure(argument(4)));
+      } else if (builder->name() != name.text()) {
+        return datum::invalid_argument(
+            "the rows of one group name different projections; group them by that name");
+      }
+      BRAID_TRY(builder->add_row(argument(1), argument(2), argument(3)));
+    }
+    return context_.budget.step(groups.size());
+  }
+
+  Result<datum::Column> finish(std::size_t group_count) override {
+    builders_.resize(group_count);
+    datum::Column results;
+    for (std::unique_ptr<ProjectionBuilder>& builder : builders_) {
+      Datum result;
+      if (builder != nullptr) {
+        BRAID_ASSIGN(result, std::move(*std::exchange(builder, nullptr)).finish());
+      }
+      BRAID_TRY(result.charge(context_.budget));
+      results.push_back(std::move(result));
+    }
+    return results;
+  }
+
+ private:
+  runtime::Context& context_;
+  ScopeFinder find_scope_;
+  /// Null for a group without rows.
+  std::vector<std::unique_ptr<ProjectionBuilder>> builders_;
+};
+
+}  // namespace
+
+void add_aggregate_projection(Registry& registry) {
+  runtime::BuiltInProcedure aggregate;
+  aggregate.name = fmt::format("{}{}", algebra::kAggregatePrefix, kAggregateName);
+  aggregate.arguments = {
+      kGraphName, {"sourceNode"}, {"targetNode"}, {"dataConfig", Type::map}, kConfiguration};
+  aggregate.required_arguments = 2;
+  aggregate.results = {{"result", Type::map}};
+  aggregate.effect = Effect::changes;
+  aggregate.accumulate = [finder = registry.find_scope](runtime::Context& context) {
+    return std::make_unique<ProjectionAccumulator>(context, finder);
+  };
+  registry.procedures.push_back(std::move(aggregate));
+}
+
+}  // namespace braid::gds
