@@ -28,11 +28,22 @@ void extend_procedures(const ProcedureFamily& (*family)()) noexcept {
 algebra::ProcedureSignatures built_in_procedures() {
   static const std::vector<std::vector<runtime::BuiltInProcedure>> kFamilies = {
       // One line for each family of procedures.
-      algorithms::procedures(),  apoc::create_procedures(), apoc::declaration_procedures(),
-      apoc::expand_procedures(), apoc::meta_procedures(),   apoc::refactor_procedures(),
-      apoc::system_procedures(), series_procedures(),       runtime::search_index_procedures(),
-      declaration_procedures(),  branch_readers(),          server_readers(),
-      history_readers(),         apoc::name_procedures(),   gds_procedures(),
+      algorithms::procedures(),
+      apoc::create_procedures(),
+      apoc::declaration_procedures(),
+      apoc::expand_procedures(),
+      apoc::meta_procedures(),
+      apoc::refactor_procedures(),
+      apoc::system_procedures(),
+      series_procedures(),
+      runtime::search_index_procedures(),
+      declaration_procedures(),
+      branch_readers(),
+      server_readers(),
+      history_readers(),
+      apoc::name_procedures(),
+      gds_procedures(),
+      apoc::cypher_procedures(built_in_procedures),
   };
   static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {
       branch_commands(), periodic_commands(), schema_commands()};

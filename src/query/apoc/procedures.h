@@ -12,6 +12,8 @@ namespace braid::apoc {
 using Procedures = std::vector<runtime::BuiltInProcedure>;
 
 Procedures create_procedures();
+/// `built_ins` returns the procedures that an inner statement can call.
+Procedures cypher_procedures(algebra::ProcedureSignatures (*built_ins)());
 Procedures declaration_procedures();
 Procedures expand_procedures();
 Procedures meta_procedures();

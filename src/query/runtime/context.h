@@ -150,6 +150,10 @@ struct Context {
   bool has_effects = false;
   /// What the procedures `gds.*` share during this run.
   std::shared_ptr<void> gds_state;
+  /// The statements that `apoc.cypher.*` has compiled during this run.
+  std::shared_ptr<void> inner_statements;
+  /// The number of inner statements (inner_run.h) that are running.
+  std::size_t inner_depth = 0;
   /// Whether a tentative filter has kept rows because of an error. Only the root's is used.
   std::atomic<bool> has_deferred_error{false};
   std::map<const algebra::Operator*, Measured> measured;

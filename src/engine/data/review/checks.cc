@@ -34,6 +34,10 @@ Status refuse_outside_reads(const algebra::Statement& statement) {
     if (call == nullptr || call->built_in == nullptr) return;
     const std::string& name = call->built_in->name;
     if (name == "USE") found = unfit_check("always reads the merged result", "leave USE out");
+    if (name.find("apoc.cypher.") != std::string::npos) {
+      found = unfit_check("cannot use apoc.cypher.*, because its statement cannot be examined",
+                          "write the statement inside CALL { }");
+    }
     if (name.starts_with("braid.")) {
       found = unfit_check("cannot call " + name + ", because the merge is not committed yet",
                           "use history.diff('HEAD~') or history.log($source)");

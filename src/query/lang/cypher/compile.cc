@@ -24,6 +24,36 @@ void quote_registered_calls(std::span<Token> tokens,
   }
 }
 
+Error write_in_read() {
+  return Error(ErrorCode::bad_request, "the statement writes, but this call may only read")
+      .with("reason", "AccessMode")
+      .with("remedy", "call apoc.cypher.doIt");
+}
+
+/// These need a transaction, a permission or a result of their own.
+Status check_nestable(const SyntaxTree& tree, bool may_write) {
+  const auto refuse = [](const std::string& construct, SourceSpan span) {
+    return unsupported(construct + " inside `apoc.cypher.*`", "run it as a statement of its own",
+                       span);
+  };
+  if (tree.root == nullptr) return refuse("a schema command", tree.span);
+  if (tree.used_database != nullptr) return refuse("USE", tree.used_database->span);
+  if (tree.mode != algebra::Statement::Mode::run) return refuse("EXPLAIN or PROFILE", {});
+  for (const Query& query : tree.queries) {
+    for (const Clauses& clauses : query.branches) {
+      for (const Clause& clause : clauses) {
+        if (clause.kind == Clause::Kind::load_csv) return refuse("LOAD CSV", clause.span);
+        if (!clause.batching.empty()) return refuse("IN TRANSACTIONS", clause.span);
+        if (clause.kind == Clause::Kind::procedure && is_command_procedure(clause.name))
+          return refuse(cited(clause.name), clause.span);
+        if (may_write || !clause.writes()) continue;
+        return write_in_read().at(clause.span);
+      }
+    }
+  }
+  return Unit{};
+}
+
 }  // namespace
 
 Result<algebra::Statement> compile(std::string_view text, const schema::Schema& schema,
@@ -34,6 +64,24 @@ Result<algebra::Statement> compile(std::string_view text, const schema::Schema& 
   SyntaxTree tree;
   BRAID_TRY(Parser(text, std::move(tokens), tree).parse_statement());
   return Lowerer(schema, procedures, built_ins).lower_statement(tree);
+}
+
+Result<algebra::Statement> compile_inner(std::string_view text, const schema::Schema& schema,
+                                         algebra::ProcedureSignatures built_ins,
+                                         const Surroundings& surroundings) {
+  BRAID_ASSIGN(std::vector<Token> tokens, tokenize(text));
+  SyntaxTree tree;
+  BRAID_TRY(Parser(text, std::move(tokens), tree).parse_statement());
+  BRAID_TRY(check_nestable(tree, surroundings.may_write));
+  tree.has_integer_ids = tree.has_integer_ids || surroundings.has_integer_ids;
+  BRAID_ASSIGN(algebra::Statement statement,
+               Lowerer(schema, {}, built_ins).lower_statement(tree, surroundings));
+  // The signatures of procedures decide, whatever their names suggest.
+  const auto own = std::span(statement.relation)
+                       .first(statement.relation.size() - (surroundings.is_in_write ? 1U : 0U));
+  const auto writes = [](const algebra::Operator& op) { return algebra::writes(op); };
+  if (!surroundings.may_write && std::ranges::any_of(own, writes)) return write_in_read();
+  return statement;
 }
 
 Result<std::vector<std::string>> problems_of(std::string_view text, const schema::Schema& schema) {

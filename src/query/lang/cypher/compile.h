@@ -5,7 +5,9 @@
 
 #include <memory>
 #include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "query/plan/relation.h"
 #include "storage/schema/schema.h"
@@ -18,5 +20,26 @@ Result<algebra::Statement> compile(
     std::string_view text, const schema::Schema& schema,
     std::span<const std::shared_ptr<const Procedure>> procedures = {},
     algebra::ProcedureSignatures built_ins = {});
+
+/// What the statement that calls `apoc.cypher.*` passes to the inner statement.
+struct Surroundings {
+  /// The parameters that are also variables.
+  std::vector<std::string> variables = {};
+  /// The parameters whose values may be or contain nodes and relationships.
+  std::vector<std::string> element_parameters = {};
+  bool has_integer_ids = false;
+  /// The outer statement writes. The result then ends with a Delete without targets, so that it is
+  /// checked and planned as a write.
+  bool is_in_write = false;
+  bool may_write = false;
+
+  auto operator<=>(const Surroundings&) const = default;
+};
+
+/// Also refuses what cannot be a part of another statement, with `unsupported`, and a write without
+/// Surroundings::may_write, with `bad_request`.
+Result<algebra::Statement> compile_inner(std::string_view text, const schema::Schema& schema,
+                                         algebra::ProcedureSignatures built_ins,
+                                         const Surroundings& surroundings);
 
 }  // namespace braid::cypher

@@ -135,11 +135,7 @@ Typed Lowerer::lower_by_kind(const Term& term, const Scope& scope) {
 Typed Lowerer::lower_leaf(const Term& term, const Scope& scope) {
   if (term.kind == Term::Kind::case_subject)
     return {algebra::slot_value(case_subject_.slot), case_subject_.type};
-  if (term.kind == Term::Kind::parameter) {
-    Typed out{parameter(term.name)};
-    out.type.inferred.source = std::make_shared<const ParameterPart>(ParameterPart{term.name});
-    return out;
-  }
+  if (term.kind == Term::Kind::parameter) return lower_parameter(term.name);
   if (term.kind == Term::Kind::literal) {
     return {algebra::literal(term.value),
             term.value.is_null() ? null_type() : StaticType{type_set(term.value.type())}};

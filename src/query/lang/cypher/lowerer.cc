@@ -39,13 +39,17 @@ void emit_apply(bool is_optional, Relation inner, Relation& out) {
   emit(out, algebra::Apply{is_optional ? Kind::optional : Kind::inner, std::move(inner)});
 }
 
-Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree) {
+Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree,
+                                                    const Surroundings& surroundings) {
+  element_parameters_ = {surroundings.element_parameters.begin(),
+                         surroundings.element_parameters.end()};
   statement_.mode = tree.mode;
   statement_.has_integer_ids = tree.has_integer_ids;
   if (tree.used_database != nullptr) lower_use(*tree.used_database);
   if (tree.root != nullptr) {
+    const ResultColumns given = bind_parameters(surroundings.variables);
     for (ResultColumn& column :
-         lower_query(*tree.root, nullptr, Context::statement, statement_.relation)) {
+         lower_query(*tree.root, nullptr, Context::statement, statement_.relation, given)) {
       statement_.outputs.push_back(
           {std::move(column.name), column.variable.slot, {}, column_type(column.variable.type)});
     }
@@ -53,6 +57,7 @@ Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree) {
   finish_imports();
   check_commands(tree);
   if (error_) return *error_;
+  if (surroundings.is_in_write) emit(statement_.relation, algebra::Delete{});
   if (tree.has_integer_ids) guard_integer_ids(statement_, schema_);
   if (algebra::writes(statement_.relation)) {
     if (reads_ids_) guard_ids(statement_, schema_);
@@ -136,6 +141,27 @@ Expression Lowerer::parameter(const std::string& name) {
   const auto [entry, is_new] = parameters_.try_emplace(name, parameters_.size());
   if (is_new) statement_.parameters.push_back(name);
   return algebra::parameter(entry->second);
+}
+
+Typed Lowerer::lower_parameter(const std::string& name) {
+  Typed out{parameter(name)};
+  // The analysis of writes assumes that a bare parameter holds no node or relationship.
+  if (element_parameters_.contains(name))
+    return {algebra::unary(Expression::Kind::coalesce, std::move(out.value))};
+  out.type.inferred.source = std::make_shared<const ParameterPart>(ParameterPart{name});
+  return out;
+}
+
+ResultColumns Lowerer::bind_parameters(std::span<const std::string> names) {
+  ResultColumns columns;
+  algebra::Project values;
+  for (const std::string& name : names) {
+    Typed given = lower_parameter(name);
+    columns.push_back({name, {statement_.add_slot(name), std::move(given.type)}});
+    values.bindings.push_back({columns.back().variable.slot, std::move(given.value)});
+  }
+  if (!names.empty()) emit(statement_.relation, std::move(values));
+  return columns;
 }
 
 }  // namespace braid::cypher

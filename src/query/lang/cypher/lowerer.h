@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "query/lang/cypher/compile.h"
 #include "query/lang/cypher/errors.h"
 #include "query/lang/cypher/schema_names.h"
 #include "query/lang/cypher/scope.h"
@@ -66,7 +67,8 @@ class Lowerer {
           algebra::ProcedureSignatures built_ins)
       : schema_(schema), procedures_(procedures), built_ins_(built_ins) {}
 
-  Result<algebra::Statement> lower_statement(const SyntaxTree& tree);
+  Result<algebra::Statement> lower_statement(const SyntaxTree& tree,
+                                             const Surroundings& surroundings = {});
   const Warnings& warnings() const { return warnings_; }
 
   /// The functions and procedures that are lowered without a definition or signature.
@@ -90,6 +92,9 @@ class Lowerer {
   void require_new(const std::string& name, const Scope& scope, SourceSpan span);
   void count_expansion(std::size_t variables, SourceSpan span);
   Expression parameter(const std::string& name);
+  Typed lower_parameter(const std::string& name);
+  /// Defines a variable for each of these parameters.
+  ResultColumns bind_parameters(std::span<const std::string> names);
 
   // lower_composition.cc
   /// `input`: the columns before NEXT. Without any, the query starts from one row.
@@ -267,6 +272,8 @@ class Lowerer {
   algebra::Statement statement_;
   std::optional<Error> error_;
   std::map<std::string, std::size_t> parameters_;
+  /// Surroundings::element_parameters.
+  NameSet element_parameters_;
   /// The slot of every variable reference so far. The entries that an expression adds are its
   /// dependencies, including those of its subqueries.
   algebra::Slots reads_;

@@ -12,7 +12,9 @@ namespace braid::cypher {
 std::optional<Error> missing_routine(std::string_view name, bool is_procedure, SourceSpan span) {
   constexpr std::pair<std::string_view, std::string_view> kRemedies[] = {
       {"apoc.periodic.", "use CALL { } IN TRANSACTIONS"},
-      {"apoc.cypher.", "write the statement inside CALL { }"},
+      {"apoc.cypher.runschema.", "run the schema command as a statement of its own"},
+      {"apoc.cypher.runtimeboxed.", "use apoc.cypher.run, and give the statement a time limit"},
+      {"apoc.cypher.", "CALL apoc.help('apoc.cypher') lists the routines that run a statement"},
       {"apoc.do.", "use WHEN inside CALL { }"},
       {"apoc.load.", "use LOAD CSV or `<@load>`"_refs},
       {"apoc.export.", "use `<@export>`"_refs},

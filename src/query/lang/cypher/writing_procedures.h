@@ -12,7 +12,8 @@ namespace braid::cypher {
 inline bool is_writing_procedure(std::string_view name) {
   return name.starts_with("apoc.create.") || name.starts_with("apoc.merge.") ||
          name.starts_with("apoc.refactor.") || name.starts_with("db.create.") ||
-         (name.starts_with("gds.") && name.ends_with(".write"));
+         name == "apoc.cypher.doIt" || name == "apoc.cypher.runWrite" ||
+         name == "apoc.cypher.runMany" || (name.starts_with("gds.") && name.ends_with(".write"));
 }
 
 /// A command changes no rows of its statement, but makes a commit of its own.

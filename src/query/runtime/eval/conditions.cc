@@ -197,8 +197,10 @@ Result<ColumnPointer> Evaluator::first_applicable(const Expression& expression,
     }
     if (open.empty() && parts.empty() && (!values->is_constant() || !values->is_packed()))
       return values;
-    // Threads would contend for the reference count of a literal. The plan keeps it alive.
-    if (operand.kind == Expression::Kind::literal && operand.value.is(Type::string))
+    // Threads would contend for the reference count of a literal. The plan keeps it alive, but the
+    // values of an inner statement outlive its plan.
+    if (operand.kind == Expression::Kind::literal && operand.value.is(Type::string) &&
+        context_.inner_depth == 0)
       values = datum::share(Column::constant(Datum::view(operand.value.text())));
     parts.push_back({std::move(chosen), std::move(values)});
   }

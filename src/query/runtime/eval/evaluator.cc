@@ -24,8 +24,20 @@ Result<ColumnPointer> shared(Result<Column> column) {
   return datum::share(*std::move(column));
 }
 
-Evaluator::Evaluator(Context& context) : context_(context) {}
+Evaluator::Evaluator(Context& context) : Evaluator(context, context.request.parameters) {}
+Evaluator::Evaluator(Context& context, std::span<const Datum> parameters)
+    : context_(context), parameters_(parameters) {}
 Evaluator::~Evaluator() = default;
+
+void Evaluator::swap(Evaluator& other) noexcept {
+  std::swap(parameters_, other.parameters_);
+  subplans_.swap(other.subplans_);
+  list_indexes_.swap(other.list_indexes_);
+  id_guards_.swap(other.id_guards_);
+  repeated_rows_.swap(other.repeated_rows_);
+  invariants_.swap(other.invariants_);
+  std::swap(numbered_rows_, other.numbered_rows_);
+}
 
 Result<ColumnPointer> Evaluator::evaluate(const Expression& expression, const Batch& batch) {
   if (expression.kind == Kind::slot) return batch.column(expression.slot);
@@ -73,7 +85,7 @@ Result<std::vector<ColumnPointer>> Evaluator::evaluate(std::span<const Expressio
 
 Result<Datum> Evaluator::single(const Expression& expression, const Batch& batch) {
   if (expression.kind == Kind::literal) return expression.value;
-  if (expression.kind == Kind::parameter) return context_.request.parameters[expression.slot];
+  if (expression.kind == Kind::parameter) return parameters_[expression.slot];
   BRAID_ASSIGN(const ColumnPointer values, evaluate(expression, batch));
   return (*values)[0];
 }

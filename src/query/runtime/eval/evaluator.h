@@ -24,7 +24,12 @@ class LoopInvariants;
 class Evaluator {
  public:
   explicit Evaluator(Context& context);
+  /// The parameters must outlive it.
+  Evaluator(Context& context, std::span<const Datum> parameters);
   ~Evaluator();
+
+  /// Exchanges the parameters and all state with another evaluator of the same context.
+  void swap(Evaluator& other) noexcept;
 
   Result<ColumnPointer> evaluate(const Expression& expression, const Batch& batch);
   Result<std::vector<ColumnPointer>> evaluate(std::span<const Expression> expressions,
@@ -71,6 +76,7 @@ class Evaluator {
   Result<ColumnPointer> reduce(const Expression& expression, const Batch& batch);
 
   Context& context_;
+  std::span<const Datum> parameters_;
   std::map<const Expression*, std::unique_ptr<Subplan>> subplans_;
   std::map<const Expression*, std::unique_ptr<ListIndex>> list_indexes_;
   std::map<const Expression*, std::unique_ptr<IdGuard>> id_guards_;

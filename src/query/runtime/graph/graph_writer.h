@@ -37,7 +37,11 @@ class GraphWriter {
   /// Chooses ids so that branches agree on them: see derived_ids.h and inherit_id().
   void derive_ids(const IdBasis& basis);
   /// The position in the statement that later errors about the following writes point at.
-  void set_span(SourceSpan span) { span_ = span; }
+  void set_span(SourceSpan span) {
+    if (!is_span_fixed_) span_ = span;
+  }
+  /// While it is fixed, set_span() has no effect.
+  void fix_span(bool is_fixed) { is_span_fixed_ = is_fixed; }
 
   Result<Element> create_node(NewRows& kind);
   /// `is_undirected`: the ends are exchanged if the schema has the edge only that way.
@@ -83,6 +87,7 @@ class GraphWriter {
   GraphView& graph_;
   Ulid next_id_;
   SourceSpan span_;
+  bool is_span_fixed_ = false;
   StatementCounts counts_;
   /// The row that was changed last.
   struct {

@@ -40,7 +40,9 @@ std::vector<Segment> parallel_segments(std::span<const Operator> relation, const
   const double work_min = static_cast<double>(context.request.options.morsel_work) / 16;
   const double rows_min = std::min(work_min, 16.0);
   std::vector<Segment> out;
-  if (context.writer || &context.root != &context || estimated_work(relation) < work_min)
+  // The context of another thread has the parameters of the outermost statement.
+  if (context.writer || &context.root != &context || context.inner_depth > 0 ||
+      estimated_work(relation) < work_min)
     return out;
   const auto is_sink =
       algebra::is<algebra::Aggregate, algebra::Distinct, algebra::Sort, algebra::Limit>;
