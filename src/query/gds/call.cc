@@ -52,8 +52,9 @@ void Registry::add(Signature signature, std::function<Status(const Call&)> body)
 
 std::vector<runtime::BuiltInProcedure> procedures(ScopeFinder find_scope) {
   Registry registry{find_scope};
-  for (const auto add : {add_native_projection, add_aggregate_projection, add_catalog_procedures,
-                         add_data_procedures, add_algorithm_modes, add_all_pairs})
+  for (const auto add :
+       {add_native_projection, add_aggregate_projection, add_catalog_procedures,
+        add_data_procedures, add_algorithm_modes, add_all_pairs, add_triangle_listing})
     add(registry);
   return std::move(registry.procedures);
 }

@@ -68,5 +68,6 @@ void add_catalog_procedures(Registry& registry);
 void add_data_procedures(Registry& registry);
 void add_algorithm_modes(Registry& registry);
 void add_all_pairs(Registry& registry);
+void add_triangle_listing(Registry& registry);
 
 }  // namespace braid::gds

@@ -69,7 +69,8 @@ Status list_projections(const Call& call) {
       }
     }
     Value::Object row = describe_projection(*projection, call.session.scope());
-    append_field(row, "degreeDistribution", distribution_of(std::move(degrees), true));
+    append_field(row, "degreeDistribution",
+                 distribution_of(std::move(degrees), Summarized::degrees));
     BRAID_TRY(call.emit(row));
   }
   return Unit{};

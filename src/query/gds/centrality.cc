@@ -19,7 +19,8 @@ Outcome scores_outcome(std::vector<double> scores, Value::Object summary = {}) {
     for (Vertex vertex = 0; vertex < all.size(); ++vertex)
       all[vertex] = outcome.values.real(vertex);
     Value::Object out = fields;
-    append_field(out, "centralityDistribution", distribution_of(std::move(all), false));
+    append_field(out, "centralityDistribution",
+                 distribution_of(std::move(all), Summarized::scores));
     return out;
   };
   return {.values = NodeColumn(std::move(scores)), .summarize = summarize};

@@ -171,6 +171,54 @@ Result<Plan> plan_triangles(Config& config, const Selection& selection) {
   return Plan{compute, kIntegerType};
 }
 
+/// The rows of gds.triangles. It finds each triangle at the arc between its two lowest vertices.
+class TriangleRows {
+ public:
+  TriangleRows(Selection selection, Digraph graph, datum::Budget& budget)
+      : selection_(std::move(selection)), graph_(std::move(graph)), budget_(&budget) {}
+
+  Result<bool> operator()(Datum::List& row) {
+    for (; arc_ < graph_.targets.size(); ++arc_, tried_ = 0) {
+      while (graph_.end(first_) <= arc_) ++first_;
+      const Vertex second = graph_.targets[arc_];
+      if (second < first_) continue;
+      // Searching the longer list keeps the edges of a hub cheap.
+      auto fewer = graph_.neighbors(first_);
+      auto more = graph_.neighbors(second);
+      if (fewer.size() > more.size()) std::swap(fewer, more);
+      while (tried_ < fewer.size()) {
+        BRAID_TRY(budget_->step());
+        const Vertex third = fewer[tried_++];
+        if (third <= second || !std::ranges::binary_search(more, third)) continue;
+        row = {id(first_), id(second), id(third)};
+        return true;
+      }
+    }
+    return false;
+  }
+
+ private:
+  Datum id(Vertex vertex) const { return selection_.ids().id(selection_.projected()[vertex]); }
+
+  Selection selection_;
+  Digraph graph_;
+  datum::Budget* budget_;
+  Vertex first_ = 0;
+  std::size_t arc_ = 0;
+  std::size_t tried_ = 0;
+};
+
+Status stream_triangles(const Call& call) {
+  Config config = call.config();
+  BRAID_ASSIGN(Selection selection, read_selection(call, config));
+  BRAID_TRY(config.finish());
+  BRAID_TRY(selection.ids().check_distinct());
+  datum::Budget& budget = call.routine.budget;
+  BRAID_ASSIGN(Digraph graph, selection.fold({Direction::both}, Team(budget), call.routine.memory));
+  call.routine.stream = TriangleRows(std::move(selection), std::move(graph), budget);
+  return Unit{};
+}
+
 Result<Plan> plan_clustering(Config& config, const Selection& selection) {
   BRAID_ASSIGN(const NodeColumn given,
                read_numbers(selection, config.text("triangleCountProperty")));
@@ -240,6 +288,12 @@ std::vector<Algorithm> community_algorithms() {
        {{"averageClusteringCoefficient", real}, nodes}, plan_clustering},
       {"kcore", kValues, {{"coreValue", integer}}, {{"degeneracy", integer}}, plan_cores}};
   // clang-format on
+}
+
+void add_triangle_listing(Registry& registry) {
+  registry.add(
+      {"gds.triangles", {kGraphName, kConfiguration}, 1, {{"nodeA"}, {"nodeB"}, {"nodeC"}}},
+      stream_triangles);
 }
 
 }  // namespace braid::gds

@@ -29,7 +29,31 @@ Datum labels_of_vertex(const NodeSet& nodes, Vertex vertex) {
   return Datum::list(std::move(labels));
 }
 
-/// The nodes with a label that has one of the properties. A missing value is null.
+/// The nodes with a label that has all of the properties. Every label that the caller names must
+/// have them, and of "*" at least one.
+Result<Selection> select_owners(const Call& call, const Names& labels, const Names& properties) {
+  BRAID_ASSIGN(const Selection all, select_part(call, labels, {}));
+  Names owners = all.labels();
+  for (const std::string& name : properties) {
+    BRAID_ASSIGN(const NodeProperty* const property, all.property(name));
+    const auto lacks_it = [property](const std::string& label) {
+      return label != "*" && !property->labels.contains(label);
+    };
+    if (const auto label = std::ranges::find_if(labels, lacks_it); label != labels.end()) {
+      return datum::invalid_argument(
+                 fmt::format("the label `{}` has no property `{}` in the projection", *label, name))
+          .with("remedy", "leave out that label, or project the property for it");
+    }
+    std::erase_if(owners, lacks_it);
+  }
+  if (owners.empty() && !all.labels().empty() && properties.size() > 1) {
+    return datum::invalid_argument("no label has all of these properties in the projection")
+        .with("remedy", "stream the properties of each label in a separate call");
+  }
+  return select_part(call, owners, {});
+}
+
+/// A missing value is null.
 template <bool kHasName>
 Status stream_node_properties(const Call& call) {
   Config config = call.config();
@@ -37,31 +61,23 @@ Status stream_node_properties(const Call& call) {
   BRAID_TRY(config.finish());
   BRAID_ASSIGN(const Names names, call.names(1, {}));
   BRAID_ASSIGN(const Names labels, call.names(2, {"*"}));
-  BRAID_ASSIGN(const Selection selection, select_part(call, labels, {}));
+  BRAID_ASSIGN(const Selection selection, select_owners(call, labels, names));
   BRAID_TRY(selection.ids().check_distinct());
   const NodeSet& nodes = *selection.projection().nodes;
-  std::vector<std::pair<const NodeColumn*, std::vector<bool>>> columns;
+  std::vector<const NodeColumn*> columns;
   for (const std::string& name : names) {
     BRAID_ASSIGN(const NodeProperty* const property, selection.property(name));
-    auto& [values, is_owner] = columns.emplace_back(property->values.get(), nodes.size());
-    for (const std::string& label : selection.labels()) {
-      if (!property->labels.contains(label)) continue;
-      for (const Vertex member : nodes.labels.at(label)) is_owner[member] = true;
-    }
+    columns.push_back(property->values.get());
   }
   call.routine.stream = [=, &nodes,
                          next = std::size_t{0}](Datum::List& row) mutable -> Result<bool> {
-    for (; next < names.size() * nodes.size(); ++next) {
-      const auto vertex = static_cast<Vertex>(next / names.size());
-      const std::size_t property = next % names.size();
-      if (!columns[property].second[vertex]) continue;
-      row = {selection.ids().id(vertex), columns[property].first->at(vertex),
-             lists_labels ? labels_of_vertex(nodes, vertex) : Datum::list({})};
-      if (kHasName) row.insert(row.begin() + 1, Datum::string(names[property]));
-      ++next;
-      return true;
-    }
-    return false;
+    if (next == names.size() * selection.size()) return false;
+    const Vertex vertex = selection.projected()[next / names.size()];
+    const std::size_t property = next++ % names.size();
+    row = {selection.ids().id(vertex), columns[property]->at(vertex),
+           lists_labels ? labels_of_vertex(nodes, vertex) : Datum::list({})};
+    if (kHasName) row.insert(row.begin() + 1, Datum::string(names[property]));
+    return true;
   };
   return Unit{};
 }
@@ -152,10 +168,7 @@ Status write_node_properties(const Call& call) {
   Names written;
   for (const auto& [name, stored_name] : properties) {
     BRAID_ASSIGN(const NodeProperty* const property, all.property(name));
-    Names owners = all.labels();
-    std::erase_if(owners,
-                  [&](const std::string& label) { return !property->labels.contains(label); });
-    BRAID_ASSIGN(const Selection selection, select_part(call, owners, {}));
+    BRAID_ASSIGN(const Selection selection, select_owners(call, labels, {name}));
     BRAID_TRY(call.routine.budget.check_room(property->values->bytes()));
     const NodeColumn values = property->values->gather(selection.projected());
     const char* const number = values.is_real() ? "F64" : "I64";

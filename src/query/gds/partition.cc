@@ -101,7 +101,8 @@ Outcome PartitionOptions::outcome(std::span<const Vertex> groups, std::span<cons
     if (sizes[groups[vertex]] < static_cast<double>(size_min_)) out.values.remove(vertex);
   }
   append_field(summary, noun_ + "Count", std::int64_t{std::ssize(ids)});
-  append_field(summary, noun_ + "Distribution", distribution_of(std::move(sizes), true));
+  append_field(summary, noun_ + "Distribution",
+               distribution_of(std::move(sizes), Summarized::sizes));
   out.summarize = [fields = std::move(summary)](const Outcome&) { return fields; };
   return out;
 }

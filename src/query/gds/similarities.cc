@@ -23,7 +23,8 @@ Outcome pairs_outcome(algorithms::Similarities found) {
     for (const SimilarPair& pair : outcome.pairs) all.push_back(pair.similarity);
     Value::Object out = counts;
     append_field(out, "similarityPairs", std::int64_t{std::ssize(all)});
-    append_field(out, "similarityDistribution", distribution_of(std::move(all), false));
+    append_field(out, "similarityDistribution",
+                 distribution_of(std::move(all), Summarized::similarities));
     return out;
   };
   return {.pairs = std::move(found.pairs), .summarize = summarize};
@@ -70,9 +71,12 @@ Result<Plan> plan_nearest_neighbors(Config& config, const Selection& selection) 
   options.cutoff = config.number("similarityCutoff", 0, 0, 1);
   options.seed = static_cast<std::uint64_t>(config.integer("randomSeed", 0, INT64_MIN));
   // These only trade the accuracy of GDS's approximation for time.
-  for (const char* const key : {"sampleRate", "deltaThreshold", "maxIterations", "randomJoins",
-                                "initialSampler", "perturbationRate"})
-    config.take(key);
+  config.number("sampleRate", 0.5, 0, 1);
+  config.number("deltaThreshold", 0.001, 0, 1);
+  config.number("perturbationRate", 0, 0, 1);
+  config.integer("maxIterations", 100, 1);
+  config.integer("randomJoins", 10, 0);
+  config.choice("initialSampler", {"UNIFORM", "RANDOMWALK"});
   return Plan{[=, &selection](const Team& team, datum::Reservation& memory) -> Result<Outcome> {
     std::vector<NodeColumn> columns;
     columns.reserve(metrics.size());
