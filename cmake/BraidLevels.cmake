@@ -10,7 +10,7 @@
 set(BRAID_PATHS_O3
   base/util base/value base/columns
   storage/state storage/table storage/index storage/search
-  query/datum query/runtime
+  query/algorithms query/datum query/runtime
   engine/api
   server/http server/packstream server/pipeline server/bolt)
 

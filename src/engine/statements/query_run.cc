@@ -100,7 +100,6 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   request.wants_profile = mode == Mode::profile;
   request.has_bolt_results = query.language == Language::kCypher && snapshot.caller() != nullptr &&
                              snapshot.caller()->has_bolt_results;
-  if (compiled.is_volatile()) request.effects = std::make_shared<runtime::EffectsHolder>();
   if (observe) observe(source, request);
   BRAID_TRY(run->execute(std::move(source), std::move(request)));
   return run;
@@ -110,8 +109,10 @@ Status QueryRun::execute(runtime::Source source, runtime::Request request) {
   keeps_profile_ = request.wants_profile && request.has_bolt_results;
   const bool returns_plan = request.wants_profile && !keeps_profile_;
   result_.columns = output_names(*plan_);
-  const auto effects = request.effects;
   const bool changes = plan_->effect == algebra::Effect::changes;
+  if (changes && request.effects == nullptr)
+    request.effects = std::make_shared<runtime::EffectsHolder>();
+  const auto effects = request.effects;
   execution_.emplace(*plan_, std::move(source), std::move(request));
   if (changes && !returns_plan) {  // its effects must not depend on how many rows the client reads
     BRAID_ASSIGN(QueryResult all, collect());

@@ -31,6 +31,7 @@ Statement batch_part(const Statement& whole, const Slots& inputs, OperatorSpan o
   part.parameters = whole.parameters;
   part.may_skip_errors = whole.may_skip_errors;
   part.has_integer_ids = whole.has_integer_ids;
+  part.effect = whole.effect;
   ProcedureCall source = external_call(External::passed_rows);
   source.slots = inputs;
   part.relation.push_back({std::move(source)});

@@ -122,7 +122,10 @@ Status Transaction::commit_as(Request& request, Value::Object& reply) {
   BRAID_ASSIGN(auto used, use(request));
   if (!used) return Unit{};
   if (const auto began = (*used)->snapshot(request.graph())) add_bookmark(reply, began->commit());
-  if (!has_writes_) return Unit{};
+  if (!has_writes_) {
+    BRAID_TRY((*used)->commit(request.graph()));  // it may have changed projections
+    return Unit{};
+  }
   BRAID_TRY(used->begin_commit(request));
   BRAID_ASSIGN(const Receipt receipt, (*used)->commit(request.graph()));
   // A commit that holds nothing but the transaction's manifest is on no branch.

@@ -58,12 +58,15 @@ class BuiltIn(JobCase):
                 ("triangleCount", {}, TRIANGLES),
                 ("algo.kCore", {}, {"a": 2, "b": 2, "c": 2, "d": 1, "e": 0}),
                 ("betweenness", {"normalized": False}, {"a": 1, "b": 2, "c": 3, "d": 0, "e": 0}),
+                ("degree", {"direction": "both"}, {"a": 2, "b": 2, "c": 3, "d": 1, "e": 0}),
+                ("clustering", {}, {"a": 1, "b": 1, "c": 1 / 3, "d": 0, "e": 0}),
                 ("distances", {"source": "a"}, {"a": 0, "b": 1, "c": 2, "d": 3}),
                 ("distances", {"source": "Person:d"}, {"d": 0})):
             self.json(f"job submit --algorithm {name} --write rank --run --options",
                       json.dumps(options))
             self.assertEqual(self.values("rank"), expected, name)
-        for name, together, apart in (("wcc", "d", "e"), ("scc", "c", "d"), ("louvain", "b", "e")):
+        for name, together, apart in (("wcc", "d", "e"), ("scc", "c", "d"), ("louvain", "b", "e"),
+                                      ("leiden", "b", "e"), ("labelpropagation", "b", "e")):
             self.json(f"job submit --algorithm {name} --write part --run")
             parts = self.values("part")
             self.assertEqual(parts["a"], parts[together], name)
@@ -87,6 +90,7 @@ class BuiltIn(JobCase):
                 ("type_error", 'pagerank --write rank --options {"weight":"missing"}'),
                 ("type_error", 'distances --write rank --options {"source":"a","direction":1}'),
                 ("parse_error", "wcc --write part --options {"),
+                ("unsupported", 'pagerank --write rank --options {"sources":["Person:a"]}'),
                 ("bad_request", "distances --write rank"),
                 ("not_found", 'distances --write rank --options {"source":"z"}'),
                 ("not_found", "wcc --write part --branch missing"),

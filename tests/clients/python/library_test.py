@@ -115,7 +115,7 @@ class Library(FolderCase):
                 self.fails(braid.TypeCheckError, self.graph.query, "RETURN " + expression)
 
     def test_a_missing_routine_is_named(self):
-        for name in ["apoc.text.camelCase", "gds.pageRank.stream"]:
+        for name in ["apoc.text.camelCase", "gds.fastRP.stream"]:
             for keyword in ["CALL", "RETURN"]:
                 error = self.fails(braid.UnsupportedError, self.graph.query, f"{keyword} {name}()")
                 self.assertIn(f"`{name}`", str(error))

@@ -266,13 +266,13 @@ class Embedded(EndpointCase):
 
     def test_the_recipe_embeds_each_passage_once(self):
         page = (TESTS.parent / "docs/user/queries/documents.md").read_text()
-        [code] = re.findall(r"```python\n(.*?)```", page, re.DOTALL)
+        code, _ = re.findall(r"```python\n(.*?)```", page, re.DOTALL)
         folder = self.folder / "examples/handbook"
         folder.mkdir(parents=True)
         for file in pathlib.Path(TESTS.parent, "examples/handbook").iterdir():
             (folder / file.name).write_text(file.read_text())
         self.assertIn("[on-call.md] The platform team", self.run_python(code))
-        self.assertEqual(len(self.sent()), 5 + 1)
+        self.assertEqual(len(self.sent()), 7 + 1)
         (folder / "on-call.md").write_text("The data team carries the pager.")
         output = self.run_python(code)
         self.assertEqual(output.splitlines()[1:], ["[on-call.md] The data team carries the pager."])

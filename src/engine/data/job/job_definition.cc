@@ -132,6 +132,10 @@ Result<Value::Object> procedure_options(const job::Definition& definition,
                    fmt::format("a job does not take the option \"{}\"", name))
           .with("remedy", "select its nodes and edges with <type> and <edge>"_refs);
     }
+    if (name == "sources") {
+      return Error(ErrorCode::unsupported, "a job does not take the option \"sources\"")
+          .with("remedy", "call algo.pageRank in a statement, and store its scores with SET");
+    }
     if (name != "source" || !algorithm.takes_source) add(name, definition.options.values[i]);
   }
   if (!definition.types.empty())

@@ -46,7 +46,9 @@ constexpr Field kAnyJob{
 constexpr Field kAlgorithm{
     .name = "algorithm",
     .placeholder = "NAME",
-    .help = "pagerank, wcc, scc, louvain, trianglecount, kcore, betweenness or distances",
+    .help =
+        "pagerank, degree, betweenness, wcc, scc, louvain, leiden, labelpropagation, "
+        "trianglecount, clustering, kcore or distances",
     .excludes = "external"};
 constexpr Field kExternal{.name = "external",
                           .placeholder = "NAME",

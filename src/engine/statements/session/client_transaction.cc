@@ -405,7 +405,8 @@ class SteppedTransaction final : public ClientTransaction {
       if (is_read_only_) return;
       record_domain_reads(source);
       request.has_unrecorded_read = open_.unrecorded_read();
-      if (request.effects != nullptr) request.effects->earlier = open_.effects();
+      if (const auto& staged = open_.effects())
+        request.effects = std::make_shared<runtime::EffectsHolder>(runtime::EffectsHolder{staged});
       returned = reads_.add(compiled, query.text.size(), parameters, request);
       open_.journal().add(
           *compiled, query, parameters, given.caller.get(),
