@@ -23,8 +23,8 @@ Result<PartitionOptions> PartitionOptions::read(Config& config, const Selection&
       config.integer(noun == "component" ? "minComponentSize" : "minCommunitySize", 0, 0);
   out.noun_ = std::move(noun);
   if (has_seeds) out.seed_property_ = config.text("seedProperty");
-  // Without seeds, the ids are always consecutive.
-  if (config.flag("consecutiveIds") && out.seed_property_)
+  out.has_consecutive_ids_ = config.flag("consecutiveIds");
+  if (out.has_consecutive_ids_ && out.seed_property_)
     config.refuse("consecutiveIds", "false if there is a `seedProperty`");
   BRAID_ASSIGN(const NodeColumn seeds, read_numbers(selection, out.seed_property_));
   for (Vertex vertex = 0; vertex < seeds.size(); ++vertex) {
@@ -91,14 +91,18 @@ std::vector<std::int64_t> PartitionOptions::ids_of_labels(std::span<const Vertex
 Outcome PartitionOptions::outcome(std::span<const Vertex> groups, std::span<const std::int64_t> ids,
                                   Value::Object summary) const {
   std::vector<double> sizes(ids.size());
-  std::vector<std::int64_t> values(groups.size());
-  for (Vertex vertex = 0; vertex < groups.size(); ++vertex) {
-    ++sizes[groups[vertex]];
-    values[vertex] = ids[groups[vertex]];
+  for (const Vertex group : groups) ++sizes[group];
+  const auto is_kept = [&](Vertex group) { return sizes[group] >= static_cast<double>(size_min_); };
+  std::vector<std::int64_t> shown(ids.begin(), ids.end());
+  std::int64_t next = 0;
+  for (Vertex group = 0; has_consecutive_ids_ && group < shown.size(); ++group) {
+    if (is_kept(group)) shown[group] = next++;
   }
+  std::vector<std::int64_t> values(groups.size());
+  for (Vertex vertex = 0; vertex < groups.size(); ++vertex) values[vertex] = shown[groups[vertex]];
   Outcome out{.values = NodeColumn(std::move(values))};
   for (Vertex vertex = 0; vertex < groups.size(); ++vertex) {
-    if (sizes[groups[vertex]] < static_cast<double>(size_min_)) out.values.remove(vertex);
+    if (!is_kept(groups[vertex])) out.values.remove(vertex);
   }
   append_field(summary, noun_ + "Count", std::int64_t{std::ssize(ids)});
   append_field(summary, noun_ + "Distribution",

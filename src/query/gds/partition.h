@@ -41,6 +41,7 @@ class PartitionOptions {
 
   std::string noun_;
   std::int64_t size_min_ = 0;
+  bool has_consecutive_ids_ = false;
   std::optional<std::string> seed_property_;
   /// One for each vertex, or none.
   std::vector<std::int64_t> seeds_;

@@ -123,9 +123,8 @@ Result<Plan> plan_node_similarity(Config& config, const Selection& selection) {
     config.refuse(top != 0 ? "topN" : "topK", "left out if `bottomK` or `bottomN` is given");
   options.top_k = read_count(rules.prefers_lowest ? "bottomK" : "topK", 10, 1);
   // Nodes of different components share no neighbor, so this matters only for the similarity 0.
-  const Datum components = config.take("useComponents");
-  if (components.is(Type::string) || (components.is_true() && options.cutoff == 0))
-    config.refuse("useComponents", "a boolean, and false if `similarityCutoff` is 0");
+  if (config.flag("useComponents") && options.cutoff == 0)
+    config.refuse("useComponents", "false if `similarityCutoff` is 0");
   using algorithms::Folding;
   Traversal traversal{.folding = {Folding::Parallel::lightest, Folding::Loops::once},
                       .weight = read_weight(config)};
