@@ -6,6 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+
+#include "base/util/error_reason.h"
 #include "query/plan/analysis.h"
 #include "query/plan/optimizer/guards.h"
 #include "query/runtime/planning.h"
@@ -50,7 +53,7 @@ InnerCache& inner_cache_of(runtime::Context& context) {
 }
 
 cypher::Surroundings surroundings_of(const runtime::Context& context, const InnerCall& call) {
-  cypher::Surroundings out{.has_integer_ids = context.has_integer_ids,
+  cypher::Surroundings out{.has_integer_ids = context.takes_integer_ids,
                            .is_in_write = context.writer.has_value(),
                            .may_write = call.may_write};
   if (call.parameters.is_null()) return out;
@@ -109,6 +112,14 @@ Result<BoundStatement> bind_inner(runtime::Context& context, std::string_view te
   }
   BRAID_TRY(cache.memory.resize(cache.bytes));
   return BoundStatement{plan, std::move(parameters)};
+}
+
+Error inner_error(const Error& error, std::string_view statement) {
+  const auto& span = error.span();
+  const std::string position =
+      span ? fmt::format(", at line {}, column {}", span->line, span->column) : "";
+  return base::without_span(base::rewritten(
+      error, fmt::format("in {}{}: {}", statement, position, error.message()), error.details()));
 }
 
 }  // namespace braid::apoc

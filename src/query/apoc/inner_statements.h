@@ -30,4 +30,7 @@ struct InnerCall {
 Result<BoundStatement> bind_inner(runtime::Context& context, std::string_view text,
                                   const InnerCall& call);
 
+/// Moves the position into the message. The error then gets the position of the call.
+Error inner_error(const Error& error, std::string_view statement = "the inner statement");
+
 }  // namespace braid::apoc

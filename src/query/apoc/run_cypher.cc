@@ -2,7 +2,6 @@
 // apoc.cypher.*. A call runs its statement to the end, and holds the rows in memory.
 #include <fmt/format.h>
 
-#include "base/util/error_reason.h"
 #include "query/apoc/inner_statements.h"
 #include "query/apoc/routine.h"
 #include "query/lang/cypher/lexer.h"
@@ -13,15 +12,6 @@ namespace braid::apoc {
 namespace {
 
 using InnerRowTaker = std::function<Status(const algebra::Statement&, Datum::List)>;
-
-/// Moves the position into the message. The error then gets the position of the call.
-Error inner_error(const Error& error, std::string_view statement = "the inner statement") {
-  const auto& span = error.span();
-  const std::string position =
-      span ? fmt::format(", at line {}, column {}", span->line, span->column) : "";
-  return base::without_span(base::rewritten(
-      error, fmt::format("in {}{}: {}", statement, position, error.message()), error.details()));
-}
 
 Status run_text(Routine& call, std::string_view text, const InnerCall& inner,
                 const InnerRowTaker& take) {

@@ -50,11 +50,11 @@ void Registry::add(Signature signature, std::function<Status(const Call&)> body)
   procedures.push_back(apoc::define(std::move(signature), run));
 }
 
-std::vector<runtime::BuiltInProcedure> procedures(ScopeFinder find_scope) {
-  Registry registry{find_scope};
-  for (const auto add :
-       {add_native_projection, add_aggregate_projection, add_catalog_procedures,
-        add_data_procedures, add_algorithm_modes, add_all_pairs, add_triangle_listing})
+std::vector<runtime::BuiltInProcedure> procedures(ScopeFinder find_scope, BuiltIns built_ins) {
+  Registry registry{find_scope, built_ins};
+  for (const auto add : {add_native_projection, add_row_projections, add_system_procedures,
+                         add_to_undirected, add_catalog_procedures, add_data_procedures,
+                         add_algorithm_modes, add_all_pairs, add_triangle_listing})
     add(registry);
   return std::move(registry.procedures);
 }

@@ -45,7 +45,8 @@ class Stopwatch {
  public:
   explicit Stopwatch(const Session& session)
       : clock_(session.context().request.clock), began_ns_(clock_.steady_ns()) {}
-  std::int64_t elapsed_ms() const { return (clock_.steady_ns() - began_ns_) / 1'000'000; }
+  /// Rounded up.
+  std::int64_t elapsed_ms() const { return (clock_.steady_ns() - began_ns_ + 999'999) / 1'000'000; }
 
  private:
   const env::Clock& clock_;
@@ -56,6 +57,7 @@ struct Registry {
   void add(Signature signature, std::function<Status(const Call&)> body);
 
   ScopeFinder find_scope = nullptr;
+  BuiltIns built_ins = nullptr;
   std::vector<runtime::BuiltInProcedure> procedures = {};
 };
 
@@ -63,8 +65,10 @@ inline const Signature::Field kGraphName = {"graphName", Type::string};
 inline const Signature::Field kConfiguration = {"configuration", Type::map};
 
 void add_native_projection(Registry& registry);
-void add_aggregate_projection(Registry& registry);
+void add_row_projections(Registry& registry);
 void add_catalog_procedures(Registry& registry);
+void add_system_procedures(Registry& registry);
+void add_to_undirected(Registry& registry);
 void add_data_procedures(Registry& registry);
 void add_algorithm_modes(Registry& registry);
 void add_all_pairs(Registry& registry);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Listing and dropping projections, the functions that read them, and what clients ask on
-// connecting.
+// Listing and dropping projections, and the functions that read them.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -141,29 +140,6 @@ Status projected_property(const Call& call) {
   return call.routine.emit({is_selected ? property->second.values->at(vertex) : Datum()});
 }
 
-void add_connection_procedures(Registry& registry) {
-  using enum Type;
-  // A running call is listed by SHOW TRANSACTIONS, and reports no progress.
-  Fields progress;
-  for (const char* const name : {"username", "jobId", "taskName", "progress", "progressBar",
-                                 "status", "timeStarted", "elapsedTime"})
-    progress.push_back({name});
-  registry.add({"gds.listProgress", {{"jobId", string}, {"showCompleted", boolean}}, 0, progress},
-               [](const Call&) -> Status { return Unit{}; });
-  const Fields arrow = {{"running", boolean},
-                        {"enabled", boolean},
-                        {"listenAddress", string},
-                        {"advertisedListenAddress", string},
-                        {"versions", list}};
-  registry.add({"gds.debug.arrow", {}, 0, arrow}, [](const Call& call) {
-    return call.emit(make_fields({{"running", false},
-                                  {"enabled", false},
-                                  {"listenAddress", ""},
-                                  {"advertisedListenAddress", ""},
-                                  {"versions", Value::List()}}));
-  });
-}
-
 }  // namespace
 
 void add_catalog_procedures(Registry& registry) {
@@ -205,7 +181,6 @@ void add_catalog_procedures(Registry& registry) {
                 3,
                 {{"value"}}},
                projected_property);
-  add_connection_procedures(registry);
 }
 
 }  // namespace braid::gds

@@ -20,8 +20,11 @@ constexpr std::string_view kIntegerType = "I64?";
 Result<Plan> plan_weak_components(Config& config, const Selection& selection) {
   Traversal traversal{.folding = {Folding::Parallel::kept}, .weight = read_weight(config)};
   if (!config.take("threshold").is_null()) {
-    traversal.threshold = config.number("threshold", 0, -1e100, 1e100);
-    if (!traversal.weight) config.refuse("threshold", "given with `relationshipWeightProperty`");
+    const double threshold = config.number("threshold", 0, -1e100, 1e100);
+    if (traversal.weight) traversal.threshold = threshold;
+    // Clients send 0 by default.
+    if (!traversal.weight && threshold != 0)
+      config.refuse("threshold", "given with `relationshipWeightProperty`");
   } else if (traversal.weight) {
     traversal.threshold = 0;
   }

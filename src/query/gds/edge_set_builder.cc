@@ -7,6 +7,8 @@
 #include <numeric>
 #include <vector>
 
+#include <fmt/format.h>
+
 namespace braid::gds {
 namespace {
 
@@ -48,6 +50,16 @@ double aggregate(Aggregation how, double so_far, double next) {
 
 }  // namespace
 
+Status check_aggregations(std::string_view type, const ParallelEdges& parallel) {
+  for (const auto& [name, how] : parallel.aggregations) {
+    if (!parallel.are_combined || how != Aggregation::none) continue;
+    return datum::invalid_argument(fmt::format(
+        "the parallel edges of `{}` are combined, so its property `{}` needs an aggregation too",
+        type, name));
+  }
+  return Unit{};
+}
+
 Result<std::shared_ptr<const EdgeSet>> finish_edges(EdgeSet edges, const ParallelEdges& parallel,
                                                     datum::Budget& budget) {
   datum::Reservation memory(budget);
@@ -59,7 +71,7 @@ Result<std::shared_ptr<const EdgeSet>> finish_edges(EdgeSet edges, const Paralle
   const auto continues = [&](std::size_t i) {
     return parallel.are_combined && i > 0 && edges.edges[order[i]] == edges.edges[order[i - 1]];
   };
-  EdgeSet out{edges.is_undirected, edges.stored_type, {}, {}};
+  EdgeSet out{edges.is_undirected, edges.stored_type, {}, {}, parallel};
   out.edges.reserve(order.size());
   for (std::size_t i = 0; i < order.size(); ++i) {
     if (!continues(i)) out.edges.push_back(edges.edges[order[i]]);

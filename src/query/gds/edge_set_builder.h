@@ -3,22 +3,14 @@
 // Layer: gds. Threads: pure functions.
 #pragma once
 
-#include <cstdint>
-#include <map>
-#include <string>
+#include <memory>
 
 #include "query/gds/projection.h"
 
 namespace braid::gds {
 
-/// How the values of parallel edges are combined. For `count`, the values are added too.
-enum class Aggregation : std::uint8_t { none, single, count, min, max, sum };
-
-struct ParallelEdges {
-  bool are_combined = false;
-  /// If they are combined: one for each property.
-  std::map<std::string, Aggregation, std::less<>> aggregations = {};
-};
+/// Fails if the edges are combined, but a property has no aggregation.
+Status check_aggregations(std::string_view type, const ParallelEdges& parallel);
 
 /// `edges` is an EdgeSet in any order. The result does not depend on that order.
 Result<std::shared_ptr<const EdgeSet>> finish_edges(EdgeSet edges, const ParallelEdges& parallel,

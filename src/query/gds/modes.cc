@@ -131,7 +131,7 @@ class AlgorithmCall {
     if (to_.type.empty()) return output.check_node_property(to_.property, plan_.stored_type);
     std::vector<std::pair<std::string, std::string>> properties = {{to_.property, "F64?"}};
     if (to_.has_node_ids)
-      properties.emplace_back("nodeIds", context_.has_integer_ids ? "[I64]?" : "[String]?");
+      properties.emplace_back("nodeIds", context_.takes_integer_ids ? "[I64]?" : "[String]?");
     if (to_.has_costs) properties.emplace_back("costs", "[F64]?");
     return output.check_edge_type(to_.type, properties);
   }

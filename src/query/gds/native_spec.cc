@@ -44,12 +44,6 @@ std::string read_source(Config& details, std::string_view key, const std::string
   return source;
 }
 
-std::optional<Aggregation> read_aggregation(Config& details) {
-  const std::size_t chosen =
-      details.choice("aggregation", {"DEFAULT", "NONE", "SINGLE", "COUNT", "MIN", "MAX", "SUM"});
-  return chosen == 0 ? std::nullopt : std::optional(static_cast<Aggregation>(chosen - 1));
-}
-
 Status add_properties(const Datum& given, bool is_edge, ElementSpec& out) {
   BRAID_ASSIGN(const Datum::Map entries, named_entries(given, "property"));
   for (const auto& [name, value] : entries) {
@@ -70,6 +64,12 @@ Status add_properties(const Datum& given, bool is_edge, ElementSpec& out) {
 }
 
 }  // namespace
+
+std::optional<Aggregation> read_aggregation(Config& config, std::string_view key) {
+  const std::size_t chosen =
+      config.choice(key, {"DEFAULT", "NONE", "SINGLE", "COUNT", "MIN", "MAX", "SUM"});
+  return chosen == 0 ? std::nullopt : std::optional(static_cast<Aggregation>(chosen - 1));
+}
 
 algebra::Direction read_orientation(Config& config) {
   return static_cast<algebra::Direction>(

@@ -42,6 +42,8 @@ Result<ElementSpecs> parse_specs(const datum::Datum& given, const datum::Datum& 
                                  bool is_edge);
 /// The long form.
 Value shown_specs(const ElementSpecs& specs);
+/// Nothing for DEFAULT.
+std::optional<Aggregation> read_aggregation(Config& config, std::string_view key = "aggregation");
 /// Reads NATURAL, REVERSE or UNDIRECTED.
 algebra::Direction read_orientation(Config& config);
 

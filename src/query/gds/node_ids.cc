@@ -45,27 +45,27 @@ const NodeSet::IntegerIds& NodeIds::integers() {
 }
 
 Error NodeIds::ambiguous(Vertex first, Vertex second) const {
-  return ambiguous_id(element_id(first), element_id(second), context_.has_integer_ids);
+  return ambiguous_id(element_id(first), element_id(second), context_.takes_integer_ids);
 }
 
 Status NodeIds::check_distinct() {
   if (is_checked_) return Unit{};
   const auto& tables = nodes_->tables();
-  if (context_.has_integer_ids ||
+  if (context_.takes_integer_ids ||
       std::ranges::any_of(tables, [](auto& each) { return !each.id; })) {
     const NodeSet::IntegerIds& ids = integers();
     const auto same = std::ranges::adjacent_find(
         ids.ascending, {}, [&ids](Vertex vertex) { return ids.of_vertex[vertex]; });
     if (same != ids.ascending.end()) return ambiguous(same[0], same[1]);
   }
-  if (const auto& same = nodes_->same_ids(); same && !context_.has_integer_ids)
+  if (const auto& same = nodes_->same_ids(); same && !context_.takes_integer_ids)
     return ambiguous(same->source, same->target);
   is_checked_ = true;
   return Unit{};
 }
 
 Datum NodeIds::id(Vertex vertex) const {
-  if (context_.has_integer_ids || !nodes_->table_of(vertex).id)
+  if (context_.takes_integer_ids || !nodes_->table_of(vertex).id)
     return Datum::integer(integers_->of_vertex[vertex]);
   return Datum::string(std::string(nodes_->id(vertex)));
 }

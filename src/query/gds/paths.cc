@@ -60,7 +60,8 @@ Result<Plan> plan_dijkstra(Config& config, const Selection& selection) {
   }};
 }
 
-/// Searches from one node after the other, as the rows are read.
+/// Searches from one node after the other, as the rows are read. Without weights, GDS returns only
+/// the pairs of different nodes that a path joins, and applications average their distances.
 Status stream_all_pairs(const Call& call) {
   Config config = call.config();
   BRAID_ASSIGN(const Selection selection, read_selection(call, config));
@@ -71,17 +72,23 @@ Status stream_all_pairs(const Call& call) {
   BRAID_ASSIGN(Digraph folded, selection.fold(traversal, Team(budget), call.routine.memory));
   BRAID_TRY(call.routine.memory.grow(Dijkstra::kVertexBytes * folded.size()));
   call.routine.stream = [selection, &budget, search = std::make_shared<Dijkstra>(folded.size()),
-                         graph = std::move(folded),
+                         graph = std::move(folded), has_weights = traversal.weight.has_value(),
                          next = std::uint64_t{0}](Datum::List& row) mutable -> Result<bool> {
     const std::uint64_t size = graph.size();
-    if (next == size * size) return false;
-    const auto source = static_cast<Vertex>(next / size);
-    const auto target = static_cast<Vertex>(next++ % size);
-    if (target == 0) BRAID_TRY(algorithms::shortest_paths(graph, source, {}, *search, budget));
-    row = {selection.ids().id(selection.projected()[source]),
-           selection.ids().id(selection.projected()[target]),
-           Datum::real(search->distance(target))};
-    return true;
+    while (next < size * size) {
+      const auto source = static_cast<Vertex>(next / size);
+      const auto target = static_cast<Vertex>(next++ % size);
+      if (target == 0) {
+        BRAID_TRY(budget.step(size));
+        BRAID_TRY(algorithms::shortest_paths(graph, source, {}, *search, budget));
+      }
+      const double distance = search->distance(target);
+      if (!has_weights && (source == target || std::isinf(distance))) continue;
+      row = {selection.ids().id(selection.projected()[source]),
+             selection.ids().id(selection.projected()[target]), Datum::real(distance)};
+      return true;
+    }
+    return false;
   };
   return Unit{};
 }

@@ -12,7 +12,9 @@ namespace braid::gds {
 
 /// Authorises the caller of the statement, and returns what it may see of the catalog.
 using ScopeFinder = Result<Scope> (*)(runtime::Context& context);
+/// The procedures that the queries of gds.graph.project.cypher may call.
+using BuiltIns = algebra::ProcedureSignatures (*)();
 
-std::vector<runtime::BuiltInProcedure> procedures(ScopeFinder find_scope);
+std::vector<runtime::BuiltInProcedure> procedures(ScopeFinder find_scope, BuiltIns built_ins);
 
 }  // namespace braid::gds

@@ -31,12 +31,7 @@ Result<ParallelEdges> parallel_edges_of(const std::string& type, const ElementSp
     if (property.source == kWildcard && how != Aggregation::count)
       return datum::invalid_argument("the property '*' requires the aggregation COUNT");
   }
-  for (const auto& [name, how] : out.aggregations) {
-    if (!out.are_combined || how != Aggregation::none) continue;
-    return datum::invalid_argument(fmt::format(
-        "the parallel edges of `{}` are combined, so its property `{}` needs an aggregation too",
-        type, name));
-  }
+  BRAID_TRY(check_aggregations(type, out));
   return out;
 }
 

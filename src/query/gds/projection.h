@@ -120,6 +120,15 @@ struct NodeProperty {
   std::set<std::string, std::less<>> labels;
 };
 
+/// How the values of parallel edges are combined. For `count`, the values are added too.
+enum class Aggregation : std::uint8_t { none, single, count, min, max, sum };
+
+struct ParallelEdges {
+  bool are_combined = false;
+  /// If they are combined: one for each property.
+  std::map<std::string, Aggregation, std::less<>> aggregations = {};
+};
+
 /// The edges of one type, with parallel ones.
 struct EdgeSet {
   /// An undirected edge is stored once, from its lower vertex, and counts twice.
@@ -130,6 +139,8 @@ struct EdgeSet {
   std::vector<Edge> edges;
   /// One value for each edge. A missing one is NaN.
   std::map<std::string, std::vector<double>, std::less<>> properties;
+  /// What was done with the parallel edges.
+  ParallelEdges parallel = {};
 
   std::int64_t count() const { return std::ssize(edges) * (is_undirected ? 2 : 1); }
   std::uint64_t bytes() const {

@@ -26,12 +26,15 @@ const StagedEdits* staged_in(const runtime::Context& context) {
 
 Error name_taken(const std::string& name) {
   return Error(ErrorCode::bad_request, fmt::format("a graph with name '{}' already exists", name))
+      .with("reason", "GdsCatalog")
       .with("projection", name)
       .with("remedy", "choose another name, or drop it first with gds.graph.drop(name, false)");
 }
 
-Error no_projection(const std::string& name) {
-  return Error(ErrorCode::not_found, fmt::format("graph with name `{}` does not exist", name))
+Error no_projection(const std::string& name, const std::string& database) {
+  return Error(ErrorCode::not_found,
+               fmt::format("graph with name `{}` does not exist on database `{}`", name, database))
+      .with("reason", "GdsCatalog")
       .with("projection", name)
       .with("remedy",
             "create it with gds.graph.project. A projection belongs to one actor and one branch, "
@@ -65,7 +68,7 @@ Projection::Pointer Session::find(const std::string& name) const {
 
 Result<Projection::Pointer> Session::get(const std::string& name) const {
   if (Projection::Pointer found = find(name)) return found;
-  return no_projection(name);
+  return no_projection(name, scope_.database);
 }
 
 Catalog::Entries Session::visible() const {
@@ -160,10 +163,10 @@ Status Session::drop(const std::string& name) {
 }
 
 Status Session::edit(const Projection& projection, std::function<Status(Projection&)> change) {
-  const auto apply =
-      [name = projection.name, nodes = projection.nodes, now = context_.request.now,
-       run = std::move(change)](const Projection::Pointer& present) -> Result<Projection::Pointer> {
-    if (present == nullptr || present->nodes != nodes) return no_projection(name);
+  const auto apply = [name = projection.name, nodes = projection.nodes, database = scope_.database,
+                      now = context_.request.now, run = std::move(change)](
+                         const Projection::Pointer& present) -> Result<Projection::Pointer> {
+    if (present == nullptr || present->nodes != nodes) return no_projection(name, database);
     Projection changed = *present;
     BRAID_TRY(run(changed));
     changed.modified = now;

@@ -118,10 +118,16 @@ Result<Plan> plan_node_similarity(Config& config, const Selection& selection) {
   rules.degree_max = read_count("upperDegreeCutoff", INT32_MAX, 1);
   const std::uint64_t top = read_count("topN", 0, 0);
   const std::uint64_t bottom = read_count("bottomN", 0, 0);
-  rules.prefers_lowest = bottom != 0 || !config.take("bottomK").is_null();
-  if (rules.prefers_lowest && (top != 0 || !config.take("topK").is_null()))
+  // Clients send both counts, with the default for the one that they do not mean.
+  constexpr std::int64_t kDefaultK = 10;
+  const bool has_top_k = !config.take("topK").is_null();
+  const bool has_bottom_k = !config.take("bottomK").is_null();
+  const std::uint64_t top_k = read_count("topK", kDefaultK, 1);
+  const std::uint64_t bottom_k = read_count("bottomK", kDefaultK, 1);
+  rules.prefers_lowest = bottom != 0 || bottom_k != kDefaultK || (has_bottom_k && !has_top_k);
+  if (rules.prefers_lowest && (top != 0 || top_k != kDefaultK))
     config.refuse(top != 0 ? "topN" : "topK", "left out if `bottomK` or `bottomN` is given");
-  options.top_k = read_count(rules.prefers_lowest ? "bottomK" : "topK", 10, 1);
+  options.top_k = rules.prefers_lowest ? bottom_k : top_k;
   // Nodes of different components share no neighbor, so this matters only for the similarity 0.
   if (config.flag("useComponents") && options.cutoff == 0)
     config.refuse("useComponents", "false if `similarityCutoff` is 0");

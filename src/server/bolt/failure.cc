@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "engine/api/errors.h"
 #include "formats/json/json.h"
@@ -104,6 +105,18 @@ std::string recognised_phrase(const Error& error) {
     return "org.apache.lucene.queryparser.classic.ParseException";
   if (has_detail(error, "reason", "IndexAlreadyExists")) return "There already exists an index";
   if (has_detail(error, "constraint", "unique")) return "already exists with label or type";
+  const std::string& message = error.message();
+  if (has_detail(error, "reason", "GdsCatalog"))
+    return base::upper_case(message.substr(0, 1)) + message.substr(1) + '.';
+  const std::size_t quote = message.find('`');
+  if (quote == std::string::npos) return {};
+  const std::string name = message.substr(quote + 1, message.find('`', quote + 1) - quote - 1);
+  if (has_detail(error, "reason", "ProcedureNotFound")) {
+    return fmt::format(
+        "There is no procedure with the name `{}` registered for this database instance.", name);
+  }
+  if (has_detail(error, "reason", "UnknownFunction"))
+    return fmt::format("Unknown function '{}'", name);
   return {};
 }
 

@@ -73,6 +73,8 @@ Result<gds::Scope> scope_of_statement(runtime::Context& context) {
 
 }  // namespace
 
-apoc::Procedures gds_procedures() { return gds::procedures(scope_of_statement); }
+apoc::Procedures gds_procedures() {
+  return gds::procedures(scope_of_statement, built_in_procedures);
+}
 
 }  // namespace braid::engine

@@ -7,14 +7,12 @@
 
 #include <fmt/format.h>
 
+#include "query/datum/functions/gds_version.h"
 #include "query/datum/functions/measures.h"
 #include "query/datum/functions/registry.h"
 
 namespace braid::functions {
 namespace {
-
-/// The version of the library whose manual Braid follows.
-constexpr std::string_view kGdsVersion = "2.13.0";
 
 using Numbers = std::vector<double>;
 

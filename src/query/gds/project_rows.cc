@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The aggregate function gds.graph.project. Each row adds a source, and perhaps a target with an
-// edge to it. Nodes are numbered as they arrive, and sorted at the end.
+// Projections of rows. For the aggregate function gds.graph.project, each row adds a source, and
+// perhaps a target with an edge to it. gds.graph.project.cypher runs one query for the nodes, and
+// then one for the edges. Nodes are numbered as they arrive, and sorted at the end.
 #include <algorithm>
 #include <array>
 #include <limits>
@@ -10,10 +11,12 @@
 #include <fmt/format.h>
 
 #include "query/algorithms/subgraph.h"
+#include "query/apoc/inner_statements.h"
 #include "query/datum/convert.h"
 #include "query/gds/call.h"
 #include "query/gds/edge_set_builder.h"
 #include "query/runtime/graph/element_map.h"
+#include "query/runtime/inner_run.h"
 
 namespace braid::gds {
 namespace {
@@ -65,29 +68,36 @@ class ProjectionBuilder {
 
   const std::string& name() const { return out_.name; }
 
-  Status configure(const Datum& given) {
+  /// Requires: all options of `config` have been read.
+  Status configure(const Config& config, std::vector<std::string> undirected_types) {
     BRAID_TRY(session_.check_new(out_.name));
-    Config config(given, std::string(kAggregateName));
-    config.ignore_tuning();
-    undirected_ = config.names("undirectedRelationshipTypes", {});
-    config.names("inverseIndexedRelationshipTypes", {});
+    undirected_ = std::move(undirected_types);
     out_.configuration = config.effective();
     return config.finish();
   }
 
-  Status add_row(const Datum& source, const Datum& target, const Datum& given) {
+  Status add_row(const Datum& source, const Datum& target, const RowData& data) {
     if (source.is_null()) {
       return datum::invalid_argument(
           "the source of gds.graph.project is null; filter such rows out first");
     }
-    BRAID_ASSIGN(const RowData data, RowData::of(given));
     BRAID_ASSIGN(const Vertex from, add_node(source, data.labels[0], data.properties[0]));
     if (target.is_null()) return Unit{};
     BRAID_ASSIGN(const Vertex to, add_node(target, data.labels[1], data.properties[1]));
     return add_edge({from, to}, data);
   }
 
-  Result<Datum> finish() && {
+  /// Adds no node. Returns false, and adds no edge either, unless it has both ends.
+  Result<bool> join(const Datum& source, const Datum& target, const RowData& data) {
+    takes_nodes_ = false;
+    BRAID_ASSIGN(const Vertex from, resolve(source));
+    BRAID_ASSIGN(const Vertex to, resolve(target));
+    if (from == kNoVertex || to == kNoVertex) return false;
+    BRAID_TRY(add_edge({from, to}, data));
+    return true;
+  }
+
+  Result<Value::Object> finish() && {
     BRAID_ASSIGN(const std::vector<Vertex> vertices, finish_nodes());
     const auto lists = [this](std::string_view type) {
       return std::ranges::count(undirected_, type) > 0;
@@ -106,13 +116,13 @@ class ProjectionBuilder {
       for (auto& [key, values] : set.properties) values.resize(set.edges.size(), kMissingValue);
       BRAID_ASSIGN(out_.edges[type], finish_edges(std::move(set), {}, session_.context().budget));
     }
-    const Value result = make_fields({{"graphName", out_.name},
-                                      {"nodeCount", std::int64_t{out_.nodes->size()}},
-                                      {"relationshipCount", out_.edge_count()},
-                                      {"projectMillis", watch_.elapsed_ms()},
-                                      {"configuration", out_.configuration}});
+    Value::Object result = make_fields({{"graphName", out_.name},
+                                        {"nodeCount", std::int64_t{out_.nodes->size()}},
+                                        {"relationshipCount", out_.edge_count()},
+                                        {"projectMillis", watch_.elapsed_ms()},
+                                        {"configuration", out_.configuration}});
     BRAID_TRY(session_.add(std::move(out_)));
-    return datum::from_value(result);
+    return result;
   }
 
  private:
@@ -132,6 +142,8 @@ class ProjectionBuilder {
     constexpr std::size_t kNodeBytes = 128;
     const auto next = static_cast<Vertex>(nodes_.size());
     const bool is_number = node.element == runtime::kNoElement;
+    static_assert(kNoVertex == runtime::ElementMap::kAbsent);
+    if (!takes_nodes_) return is_number ? kNoVertex : by_element_.find(node.element);
     const Vertex vertex = is_number ? next : by_element_.insert(node.element, next);
     if (vertex != next) return vertex;
     if (!is_number) BRAID_TRY(graph_.check_exists(node.element));
@@ -152,7 +164,7 @@ class ProjectionBuilder {
     const auto [known, is_new] = by_number_.try_emplace(value.bits(), kNoVertex);
     if (!is_new) return known->second;
     Node node{.number = value.bits()};
-    if (session_.context().has_integer_ids) {
+    if (session_.context().takes_integer_ids) {
       BRAID_ASSIGN(node.element, node_with_id(graph_, value));
     }
     BRAID_ASSIGN(known->second, intern(node));
@@ -294,6 +306,7 @@ class ProjectionBuilder {
   datum::Reservation memory_;
   Projection out_;
   std::vector<std::string> undirected_;
+  bool takes_nodes_ = true;
   std::vector<Node> nodes_;
   runtime::ElementMap by_element_;
   std::unordered_map<std::int64_t, Vertex> by_number_;
@@ -320,12 +333,17 @@ class ProjectionAccumulator final : public datum::Accumulator {
       if (builder == nullptr) {
         BRAID_ASSIGN(Session* const session, Session::of(context_, find_scope_));
         builder = std::make_unique<ProjectionBuilder>(*session, std::string(name.text()));
-        BRAID_TRY(builder->configure(argument(4)));
+        Config config(argument(4), std::string(kAggregateName));
+        config.ignore_tuning();
+        config.names("inverseIndexedRelationshipTypes", {});
+        std::vector<std::string> undirected = config.names("undirectedRelationshipTypes", {});
+        BRAID_TRY(builder->configure(config, std::move(undirected)));
       } else if (builder->name() != name.text()) {
         return datum::invalid_argument(
             "the rows of one group name different projections; group them by that name");
       }
-      BRAID_TRY(builder->add_row(argument(1), argument(2), argument(3)));
+      BRAID_ASSIGN(const RowData data, RowData::of(argument(3)));
+      BRAID_TRY(builder->add_row(argument(1), argument(2), data));
     }
     return context_.budget.step(groups.size());
   }
@@ -336,7 +354,8 @@ class ProjectionAccumulator final : public datum::Accumulator {
     for (std::unique_ptr<ProjectionBuilder>& builder : builders_) {
       Datum result;
       if (builder != nullptr) {
-        BRAID_ASSIGN(result, std::move(*std::exchange(builder, nullptr)).finish());
+        BRAID_ASSIGN(const Value fields, std::move(*std::exchange(builder, nullptr)).finish());
+        BRAID_ASSIGN(result, datum::from_value(fields));
       }
       BRAID_TRY(result.charge(context_.budget));
       results.push_back(std::move(result));
@@ -351,9 +370,87 @@ class ProjectionAccumulator final : public datum::Accumulator {
   std::vector<std::unique_ptr<ProjectionBuilder>> builders_;
 };
 
+/// Runs the query in an argument. `take` gets the values of `columns`, of which the last is
+/// optional, and a map of the other columns.
+Status run_projecting_query(const Call& call, std::size_t argument, const apoc::InnerCall& inner,
+                            const std::vector<std::string_view>& columns,
+                            const std::function<Status(const Datum::List&, const Datum&)>& take) {
+  BRAID_ASSIGN(const std::string text, call.text(argument));
+  const std::string name = fmt::format("`{}`", call.signature.arguments[argument].name);
+  const auto bound = apoc::bind_inner(call.session.context(), text, inner);
+  if (!bound) return apoc::inner_error(bound.error(), name);
+  const auto& outputs = bound->plan->outputs;
+  for (const std::string_view column : std::span(columns).first(columns.size() - 1)) {
+    if (std::ranges::count(outputs, column, &algebra::Statement::Output::name) == 0)
+      return datum::invalid_argument(fmt::format("{} must return the column `{}`", name, column));
+  }
+  const auto split = [&](Datum::List row) {
+    Datum::List named(columns.size());
+    Datum::Map others;
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      if (const auto place = std::ranges::find(columns, outputs[i].name); place != columns.end()) {
+        named[static_cast<std::size_t>(place - columns.begin())] = std::move(row[i]);
+      } else {
+        others.emplace_back(outputs[i].name, std::move(row[i]));
+      }
+    }
+    return take(named, Datum::map(std::move(others)));
+  };
+  const Status done =
+      runtime::run_inner(call.session.context(), *bound->plan, bound->parameters, split);
+  return done ? done : apoc::inner_error(done.error(), name);
+}
+
+Status project_queries(const Call& call, BuiltIns built_ins) {
+  BRAID_ASSIGN(const std::string name, call.text(0));
+  Config config = call.config();
+  const bool validates = config.flag("validateRelationships", true);
+  const apoc::InnerCall inner{
+      .built_ins = built_ins(), .parameters = config.take("parameters"), .has_variables = false};
+  if (!inner.parameters.is_null() && !inner.parameters.is(Type::map))
+    config.refuse("parameters", "a map");
+  BRAID_ASSIGN(const std::string node_query, call.text(1));
+  BRAID_ASSIGN(const std::string edge_query, call.text(2));
+  config.note("nodeQuery", node_query);
+  config.note("relationshipQuery", edge_query);
+  ProjectionBuilder builder(call.session, name);
+  BRAID_TRY(builder.configure(config, {}));
+  const auto add_node = [&builder](const Datum::List& row, const Datum& properties) {
+    return builder.add_row(row[0], {}, {{row[1], {}}, {properties, {}}, {}, {}});
+  };
+  BRAID_TRY(run_projecting_query(call, 1, inner, {"id", "labels"}, add_node));
+  const auto add_edge = [&](const Datum::List& row, const Datum& properties) -> Status {
+    BRAID_ASSIGN(const bool is_added, builder.join(row[0], row[1], {{}, {}, row[2], properties}));
+    if (is_added || !validates) return Unit{};
+    return datum::invalid_argument("an edge ends at a node that `nodeQuery` does not return")
+        .with("option", "validateRelationships")
+        .with("remedy", "return that node too, or set validateRelationships to false");
+  };
+  BRAID_TRY(run_projecting_query(call, 2, inner, {"source", "target", "type"}, add_edge));
+  BRAID_ASSIGN(Value::Object row, std::move(builder).finish());
+  append_field(row, "nodeQuery", node_query);
+  append_field(row, "relationshipQuery", edge_query);
+  return call.emit(row);
+}
+
 }  // namespace
 
-void add_aggregate_projection(Registry& registry) {
+void add_row_projections(Registry& registry) {
+  const Signature::Field nodes = {"nodeQuery", Type::string};
+  const Signature::Field edges = {"relationshipQuery", Type::string};
+  registry.add({.name = "gds.graph.project.cypher",
+                .arguments = {kGraphName, nodes, edges, kConfiguration},
+                .required_arguments = 3,
+                .results = {nodes,
+                            edges,
+                            kGraphName,
+                            {"nodeCount", Type::integer},
+                            {"relationshipCount", Type::integer},
+                            {"projectMillis", Type::integer}},
+                .effect = Effect::changes},
+               [built_ins = registry.built_ins](const Call& call) {
+                 return project_queries(call, built_ins);
+               });
   runtime::BuiltInProcedure aggregate;
   aggregate.name = fmt::format("{}{}", algebra::kAggregatePrefix, kAggregateName);
   aggregate.arguments = {
