@@ -214,10 +214,15 @@ class TriangleRows {
 Status stream_triangles(const Call& call) {
   Config config = call.config();
   BRAID_ASSIGN(Selection selection, read_selection(call, config));
+  const auto degree_max = static_cast<std::size_t>(config.integer("maxDegree", INT64_MAX, 2));
   BRAID_TRY(config.finish());
   BRAID_TRY(selection.ids().check_distinct());
   datum::Budget& budget = call.routine.budget;
   BRAID_ASSIGN(Digraph graph, selection.fold({Direction::both}, Team(budget), call.routine.memory));
+  if (degree_max < graph.size()) {
+    BRAID_TRY(budget.check_room(2 * graph.bytes()));
+    graph = without_hubs(graph, degree_max);
+  }
   call.routine.stream = TriangleRows(std::move(selection), std::move(graph), budget);
   return Unit{};
 }
