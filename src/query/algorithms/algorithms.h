@@ -46,6 +46,10 @@ struct Hierarchy {
   std::vector<std::vector<Vertex>> levels;
   std::vector<double> modularities;
   bool has_converged = false;
+
+  /// What to add to the groups of each level, so that no two levels share a number: applications
+  /// identify a community by its number alone. The last level has the numbers below `used`.
+  std::vector<std::int64_t> offsets(std::int64_t used) const;
 };
 // These require an undirected graph. `start` is a partition to improve, or empty.
 Result<Hierarchy> louvain(const Digraph& graph, std::vector<Vertex> start, const Options& options,

@@ -87,6 +87,15 @@ Digraph members_of(std::span<const Vertex> groups, Vertex count, std::span<const
   return members;
 }
 
+std::vector<std::int64_t> Hierarchy::offsets(std::int64_t used) const {
+  std::vector<std::int64_t> out(levels.size());
+  for (std::size_t level = levels.size() - 1; level-- > 0;) {
+    out[level] = used;
+    used += std::int64_t{std::ranges::max(levels[level])} + 1;
+  }
+  return out;
+}
+
 Status ContractedGraph::prepare() {
   constexpr std::size_t kVertexBytes = 80;
   const Digraph& graph = *graph_;

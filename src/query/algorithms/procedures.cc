@@ -134,7 +134,8 @@ class NodeValueCursor final : public AlgorithmCursor {
     row[1] = values_[next_];
     if (algorithm_.kind == Kind::leiden) {
       Datum::List communities;
-      for (const auto& level : levels_) communities.push_back(Datum::integer(level[next_]));
+      for (std::size_t level = 0; level < levels_.size(); ++level)
+        communities.push_back(Datum::integer(offsets_[level] + levels_[level][next_]));
       row[2] = Datum::list(std::move(communities));
     }
     ++next_;
@@ -189,6 +190,8 @@ class NodeValueCursor final : public AlgorithmCursor {
 
   Status keep_levels(Result<Hierarchy> found) {
     if (!found) return found.error();
+    const std::vector<Vertex>& last = found->levels.back();
+    offsets_ = found->offsets(last.empty() ? 0 : std::int64_t{std::ranges::max(last)} + 1);
     levels_ = std::move(found->levels);
     BRAID_TRY(memory_.grow(sizeof(Vertex) * levels_.size() * levels_.back().size()));
     return keep<Vertex>(levels_.back());
@@ -206,6 +209,7 @@ class NodeValueCursor final : public AlgorithmCursor {
 
   datum::Column values_;
   std::vector<std::vector<Vertex>> levels_;
+  std::vector<std::int64_t> offsets_;
 };
 
 class PairCursor final : public AlgorithmCursor {

@@ -56,8 +56,9 @@ Outcome hierarchy_outcome(algorithms::Hierarchy found, const PartitionOptions& p
                           bool wants_levels) {
   std::vector<Vertex>& groups = found.levels.back();
   const Vertex count = algorithms::renumber_groups(groups);
+  const std::vector<std::int64_t> ids = partition.ids_of(groups, count);
   Outcome out = partition.outcome(
-      groups, partition.ids_of(groups, count),
+      groups, ids,
       make_fields(
           {{"ranLevels", std::int64_t{std::ssize(found.levels)}},
            {"modularity", found.modularities.back()},
@@ -65,10 +66,12 @@ Outcome hierarchy_outcome(algorithms::Hierarchy found, const PartitionOptions& p
            {"nodeCount", std::int64_t{std::ssize(groups)}},
            {"didConverge", found.has_converged}}));
   if (!wants_levels) return out;
+  const auto offsets = found.offsets(ids.empty() ? 0 : std::ranges::max(ids) + 1);
   std::vector<std::int64_t> levels;
   levels.reserve(groups.size() * found.levels.size());
   for (Vertex vertex = 0; vertex < groups.size(); ++vertex) {
-    for (const std::vector<Vertex>& level : found.levels) levels.push_back(level[vertex]);
+    for (std::size_t level = 0; level < offsets.size(); ++level)
+      levels.push_back(offsets[level] + found.levels[level][vertex]);
     levels.back() = out.values.integers(vertex).front();
   }
   out.levels = NodeColumn(std::move(levels), found.levels.size());

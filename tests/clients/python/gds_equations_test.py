@@ -290,6 +290,7 @@ class Equations(GdsCase):
                 for level, reported in zip(levels, stats["modularities"], strict=True):
                     self.assertAlmostEqual(reported, nx.community.modularity(planted, level))
                     self.assertTrue(all(nx.is_connected(planted.subgraph(each)) for each in level))
+                self.assertEqual(len(set().union(*found.values())), sum(map(len, levels)))
                 for fine, coarse in itertools.pairwise(levels):
                     self.assertTrue(all(any(part <= whole for whole in coarse) for part in fine))
                 if limit == 10:
