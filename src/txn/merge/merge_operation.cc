@@ -16,6 +16,7 @@
 #include "txn/merge/request_endings.h"
 #include "txn/merge/schema_operation.h"
 #include "txn/merge/undo.h"
+#include "txn/merge/vector_audit.h"
 #include "txn/write/branch_operation.h"
 #include "txn/write/rehearsal.h"
 #include "txn/write/write_operation.h"
@@ -370,6 +371,7 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     }
     close_late_requests(gateway, *merged_before, options);
   }
+  warn_of_merged_texts(writer.store(), *receipt, result.warnings);
   return with_receipt(writer.store(), std::move(result), *std::move(receipt), operations.size());
 }
 
@@ -402,6 +404,7 @@ Result<MergeResult> commit_planned(const write::Writer& writer, RevisionLock& lo
                commit_revision(gateway, request_digest(write::Method::review, identity, options),
                                options, planner, &lock));
   if (!receipt) return result;
+  warn_of_merged_texts(writer.store(), *receipt, result.warnings);
   return with_receipt(writer.store(), std::move(result), *std::move(receipt));
 }
 
@@ -453,6 +456,7 @@ Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& loc
       commit_revision(gateway, request_digest(method, identity, options), options, planner, &lock);
   if (!receipt) return kind.undo ? with_undo_remedy(receipt.error()) : receipt.error();
   if (!*receipt) return result;
+  warn_of_merged_texts(writer.store(), **receipt, result.warnings);
   return with_receipt(writer.store(), std::move(result), **std::move(receipt));
 }
 

@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/merge/named_operation.h"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/util/assert.h"
-#include "base/util/references.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/required_format.h"
-#include "storage/table/embedded_vectors.h"
-#include "storage/table/named_constraints.h"
 #include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
+#include "txn/merge/vector_audit.h"
 
 namespace braid::merge {
 namespace {
@@ -53,40 +50,6 @@ Result<PlannedCommit> plan_named(const history::Store& store, const history::Com
   BRAID_ASSIGN(const ViolationList violations, migration->check(unused, kListedMax));
   if (violations.count > 0) return creation_failed(violations);
   return PlannedCommit{.catalog = catalog, .migration = std::move(migration)};
-}
-
-/// Warns of the existing nodes whose vectors a new index of the planned schema would compute.
-Status warn_of_existing_texts(const history::Store& store, const table::Image& image,
-                              const schema::Schema& planned, std::vector<std::string>& warnings) {
-  const auto is_new = [&](const schema::Embed& embed) {
-    const auto* const earlier = embed.index ? image.schema().named(embed.index->name) : nullptr;
-    return embed.index != nullptr && (earlier == nullptr || *earlier != *embed.index);
-  };
-  std::uint64_t missing = 0;
-  std::uint64_t given = 0;
-  for (const schema::NodeType& type : planned.node_types()) {
-    if (std::ranges::none_of(type.embeds, is_new)) continue;
-    BRAID_TRY(image.scan(type.id, [&](const table::StoredRow& stored) {
-      for (const schema::Embed* const embed : table::embeds_of(type, stored.row)) {
-        const std::vector<Value>& values = stored.row.values;
-        if (is_new(*embed) &&
-            table::embeddable_text(table::value_of_member(values, embed->text())) != nullptr)
-          ++(table::value_of_member(values, embed->vector()).is_null() ? missing : given);
-      }
-      return store.step_row();
-    }));
-  }
-  if (given > 0) {
-    warnings.push_back(base::plain(
-        fmt::format("the index keeps {} as given; if a text or the model has changed since, "
-                    "run <@embed <all>>"_refs,
-                    given == 1 ? "1 existing vector" : fmt::format("{} existing vectors", given))));
-  }
-  if (missing == 0) return Unit{};
-  warnings.push_back(base::plain(fmt::format(
-      "{} no vector yet, because a new index computes none for existing nodes; run <@embed>"_refs,
-      missing == 1 ? "1 text has" : fmt::format("{} texts have", missing))));
-  return Unit{};
 }
 
 }  // namespace

@@ -160,6 +160,16 @@ class Kind:
                 self.merge("side")
                 self.assert_current(a="new", b="other", missing="" if has_endpoint else "a")
 
+    def test_merge_warns_of_a_text_without_a_vector(self):
+        self.fork()
+        self.json("embed")
+        with self.offline():
+            self.set_text("new", "side")
+        [warning] = self.merge("side")["warnings"]
+        self.assertRegex(warning, "^1 text has no vector.*braid embed")
+        self.set_text("newer", "side", "b")
+        self.assertNotIn("warnings", self.merge("side"))
+
     def test_filled_vector_conflicts_with_no_deletion_and_no_other_first_vector(self):
         self.fork()
         self.write("MATCH (d:Doc {name: 'b'}) DELETE d")
