@@ -333,6 +333,12 @@ class Graph:
         The properties are inferred unless they are named. `where` filters before the ranking.
         A greater `width` makes a vector index slower and more accurate.
         """
+        if text is not None and not isinstance(text, str):
+            raise errors.InvalidError("the text of a search must be a str",
+                                      remedy="pass a vector as vector=...")
+        if getattr(vector, "ndim", 1) != 1:
+            raise errors.InvalidError("the vector of a search must have one dimension",
+                                      remedy="pass one row of the array, such as vector[0]")
         fields = given(type=type, text=text, text_property=text_property, limit=limit, where=where,
                        vector=None if vector is None else list(map(float, vector)),
                        vector_property=vector_property, branch=self.branch, snapshot=self._at,

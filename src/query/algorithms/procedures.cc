@@ -92,13 +92,13 @@ class AlgorithmCursor : public runtime::ProcedureCursor {
         context_.graph.schema().is_schemaless() ? "" : ", which has the form 'Type:id'"));
   }
   /// kNoVertex for null, and for a node that is not selected.
-  Result<Vertex> resolve_source(const Datum& value) const {
+  Result<Vertex> resolve_source(const Datum& value, const char* name = "source") const {
     const SelectedNodes& nodes = subgraph_->nodes();
     const auto find = [&nodes](std::string_view id) -> Result<Element> {
       const Vertex vertex = nodes.find(id);
       return vertex == kNoVertex ? runtime::kNoElement : nodes.elements()[vertex];
     };
-    BRAID_ASSIGN(const Element given, resolve(value, "source", find));
+    BRAID_ASSIGN(const Element given, resolve(value, name, find));
     return given == runtime::kNoElement ? kNoVertex : nodes.vertex_of(given);
   }
   Datum node(Vertex vertex) const {
@@ -179,7 +179,7 @@ class NodeValueCursor final : public AlgorithmCursor {
     std::vector<double> restarts(graph.size());
     for (const Datum& item : options_.sources.elements()) {
       BRAID_ASSIGN(const WeightedSource given, weighted_source(item, "sources"));
-      BRAID_ASSIGN(const Vertex source, resolve_source(given.node));
+      BRAID_ASSIGN(const Vertex source, resolve_source(given.node, "sources"));
       if (source != kNoVertex) restarts[source] += given.weight;
     }
     const double total = std::accumulate(restarts.begin(), restarts.end(), 0.0);

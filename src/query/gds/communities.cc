@@ -141,7 +141,7 @@ Result<Plan> plan_label_propagation(Config& config, const Selection& selection) 
 }
 
 Outcome counted_outcome(NodeColumn values, std::string_view name, Value value) {
-  const Value::Object fields = make_fields(
+  Value::Object fields = make_fields(
       {{name, std::move(value)}, {"nodeCount", static_cast<std::int64_t>(values.size())}});
   return {.values = std::move(values), .summarize = [fields](const Outcome&) { return fields; }};
 }

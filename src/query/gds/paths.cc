@@ -71,8 +71,9 @@ Status stream_all_pairs(const Call& call) {
   datum::Budget& budget = call.routine.budget;
   BRAID_ASSIGN(Digraph folded, selection.fold(traversal, Team(budget), call.routine.memory));
   BRAID_TRY(call.routine.memory.grow(Dijkstra::kVertexBytes * folded.size()));
-  call.routine.stream = [selection, &budget, search = std::make_shared<Dijkstra>(folded.size()),
-                         graph = std::move(folded), has_weights = traversal.weight.has_value(),
+  const auto search = std::make_shared<Dijkstra>(folded.size());
+  call.routine.stream = [selection, &budget, search, graph = std::move(folded),
+                         has_weights = traversal.weight.has_value(),
                          next = std::uint64_t{0}](Datum::List& row) mutable -> Result<bool> {
     const std::uint64_t size = graph.size();
     while (next < size * size) {

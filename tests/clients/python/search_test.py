@@ -181,6 +181,13 @@ class Choices(FolderCase):
                 error = self.fails(braid.Error, graph.search, label, **options)
                 self.assertIn(cause, error.message)
 
+    def test_a_vector_in_the_wrong_place_or_shape_is_named(self):
+        graph = self.enterContext(braid.connect())
+        error = self.fails(braid.InvalidError, graph.search, "Doc", [1.0, 2.0])
+        self.assertIn("vector=", str(error))
+        with self.assertRaisesRegex(braid.InvalidError, "one dimension"):
+            graph.search("Doc", vector=memoryview(bytes(16)).cast("d", (1, 2)))
+
     def test_a_misspelt_name_of_a_schemaless_graph_gives_a_warning(self):
         *_, graph = self.both()
         for label, options, name in [("Docs", {}, "`Doc`"),

@@ -107,6 +107,7 @@ Status run_search(Call& call) {
   for (const std::string& warning :
        query_warnings(snapshot, statement.text, statement.parameters, options.language))
     call.note(printable(warning));
+  for (const std::string& warning : rows->warnings) call.note(printable(warning));
   return call.reply_rows(*rows);
 }
 
