@@ -59,8 +59,8 @@ class VectorAudit {
     const table::Embeds earlier =
         row.before ? table::embeds_for(*type, row.before->labels) : table::Embeds();
     for (const schema::Embed* const embed : table::embeds_for(*type, row.after->labels)) {
-      const std::string& text = name_of(*type, embed->text());
-      const std::string& vector = name_of(*type, embed->vector());
+      const std::string text = name_of(*type, embed->text());
+      const std::string vector = name_of(*type, embed->vector());
       const Value* const value = columnar::find_field(row.after->properties, text);
       const bool is_unchanged =
           std::ranges::count(earlier, embed) > 0 && std::ranges::count(row.changed, text) == 0;
@@ -95,7 +95,7 @@ class VectorAudit {
   }
 
  private:
-  static const std::string& name_of(const schema::NodeType& type, const schema::Member& member) {
+  static std::string name_of(const schema::NodeType& type, const schema::Member& member) {
     return type.is_schemaless ? member.name : type.properties[member.property].name;
   }
   bool is_new_embed(const schema::NodeType& type, const schema::Embed& embed) const {
