@@ -26,8 +26,8 @@ class Options(GdsCase):
             found = self.rows(TRIANGLES, config={"nodeLabels": [label]})
             self.assertEqual(sorted(sorted(three) for three, in found), wanted)
         self.assertEqual(self.rows(TRIANGLES, config={"relationshipTypes": []}), [])
-        error = self.fails(braid.UnsupportedError, self.rows, TRIANGLES, config={"maxDegree": 3})
-        self.assertIn("`maxDegree`", error.message)
+        error = self.fails(braid.UnsupportedError, self.rows, TRIANGLES, config={"topK": 3})
+        self.assertIn("`topK`", error.message)
 
     def project_shop(self):
         self.build([], [])

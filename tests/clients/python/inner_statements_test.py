@@ -323,7 +323,11 @@ class Schemaless(FolderCase):
         self.assertEqual(self.rows("CALL apoc.help('gds')"), [])
         self.assertEqual(
             self.rows("CALL gds.list('graph.project') YIELD name, type"),
-            [("gds.graph.project", "procedure"), ("gds.graph.project", "function")],
+            [
+                ("gds.graph.project", "procedure"),
+                ("gds.graph.project.cypher", "procedure"),
+                ("gds.graph.project", "function"),
+            ],
         )
         for call, prefix in [
             ("apoc.help('')", "apoc."),
