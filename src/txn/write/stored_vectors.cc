@@ -14,11 +14,11 @@ std::uint64_t hash_of_input(std::string_view text, std::string_view model, std::
 }  // namespace
 
 Status StoredVectors::add_row(const schema::NodeType& type, const table::RowImage& row) {
-  constexpr std::uint64_t kPlaceBytes = 96;
+  constexpr std::uint64_t kVectorPlaceBytes = 96;
   for (const schema::Embed* const embed : table::embeds_of(type, row)) {
     const std::string* const text =
         table::embeddable_text(table::value_of_member(row.values, embed->text()));
-    const std::uint64_t bytes = kPlaceBytes + row.id.size();
+    const std::uint64_t bytes = kVectorPlaceBytes + row.id.size();
     if (text == nullptr || table::value_of_member(row.values, embed->vector()).is_null() ||
         bytes > bytes_left_)
       continue;
