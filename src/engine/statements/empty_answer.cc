@@ -76,7 +76,7 @@ class ProbeOutcomes {
     if (last.warning && last.version.branch == version.branch &&
         last.version.up_to == version.up_to)
       return last.warning;
-    if (last.paid_until_ns - now_ns > kBurstNs) return "";  // (E2)
+    if (last.paid_until_ns - now_ns > kBurstNs) return "";
     return std::nullopt;
   }
 
@@ -142,7 +142,7 @@ class AnswerProber {
     const Result<std::string> found = guarded(run);
     outcomes.add(key, version, found ? std::optional(*found) : std::nullopt, began_ns,
                  clock_.steady_ns());
-    return found ? *found : "";  // (E1)
+    return found ? *found : "";
   }
 
   Result<std::string> probe(const ArrowProbe& arrow) const {
@@ -273,7 +273,7 @@ std::vector<std::string> explain_empty_answer(const SnapshotCore& snapshot,
                                               const std::optional<Cancellation>& cancellation) {
   std::vector<std::string> texts;
   const table::Image& image = snapshot.image();
-  if (!image.schema().is_schemaless() || image.is_restricted()) return texts;  // (E3)
+  if (!image.schema().is_schemaless() || image.is_restricted()) return texts;
   const PatternProbes probes = pattern_probes(statement, parameters);
   if ((probes.arrows.empty() && probes.comparisons.empty()) || has_remote_rows(snapshot.source()))
     return texts;

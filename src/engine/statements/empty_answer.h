@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says why a statement finds nothing in a schemaless graph, by querying it for pattern_probes().
 //
-// Invariants
-//   E1  A warning follows only from queries that ran to their end on the statement's snapshot.
-//   E2  The queries of one statement share a time limit. A probe that is repeated for new versions
-//       of the graph takes a small share of the time at most.
-//   E3  There is no warning under row rules, and such a caller never uses the cache.
+// A warning follows only from queries that ran to their end on the statement's snapshot. These
+// share a time limit, and a probe that is repeated for new versions of the graph takes a small
+// share of the time at most. There is no warning under row rules, and such a caller never uses the
+// cache.
 // Threads: any.
 #pragma once
 
