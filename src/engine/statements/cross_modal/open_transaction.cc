@@ -439,10 +439,10 @@ Status OpenTransaction::run(write::WriteRequest::Plan plan,
     last_run_.effects = request->effects = holder;
     last_run_.sees_edits = edited_ != nullptr;
   }
-  const Status staged = stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
+  Status staged = stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
   if (plan.domain_reads != nullptr) area_->domain_reads()->add(std::move(*plan.domain_reads));
   if (staged && holder != nullptr) effects_ = holder->staged;
-  if (staged) return Unit{};
+  if (staged || writer_ == nullptr) return staged;  // a read with side effects has no writer
   return write::with_embedding_remedy(staged.error(), snapshot_->image().schema(), *writer_);
 }
 
