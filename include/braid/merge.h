@@ -241,6 +241,8 @@ struct SchemaResult {
   std::vector<SchemaChange> changes = {};
   /// Without a commit if the branch has this schema already.
   Receipt receipt = {};
+  /// They tell of texts that have no vector, or one that may be stale (embedding.h).
+  std::vector<std::string> warnings = {};
 };
 
 }  // namespace braid

@@ -43,7 +43,7 @@ def _result(response: Response, route: str, fields: Options) -> Any:
     """Also warns about a statement, a load, or an id that has selected a row of another label."""
     result = response.decoded()
     is_load = route == "commands/load"
-    if is_load or route.endswith("erase") or fields.keys() & _FIELDS_THAT_WARN:
+    if is_load or route.endswith(("erase", "schema/apply")) or fields.keys() & _FIELDS_THAT_WARN:
         in_body = result.get("warnings") if isinstance(result, dict) and not is_load else None
         for text in in_body or _warnings_in(response.notices):
             _wording.warn(text, errors.LoadWarning if is_load else errors.QueryWarning)

@@ -18,15 +18,6 @@
 namespace braid::ops {
 namespace {
 
-/// A result in JSON has them too, because MCP has no notices.
-void add_mutation_warnings(const Call& call, const std::vector<std::string>& warnings,
-                           Value::Object& printed) {
-  for (const std::string& text : warnings)
-    call.notify({{{"warning"}, {text}}, fmt::format("warning: {}\n", printable(text))});
-  if (!warnings.empty() && wants_json(call.arguments()))
-    append_field(printed, "warnings", Value::List(warnings.begin(), warnings.end()));
-}
-
 /// Scripts capture `text`, so the rows are a notice.
 Status reply_plain_field(Call& call, const StatementResult& done, const Value::Object& printed,
                          const std::string& text) {
@@ -75,6 +66,14 @@ Value::Object transaction_receipt(const Receipt& receipt, bool is_with_mutation)
   append_field(out, "scope_version", result.scope_version);
   append_fields(out, readable_fields(result.values));
   return out;
+}
+
+void add_mutation_warnings(const Call& call, const std::vector<std::string>& warnings,
+                           Value::Object& printed) {
+  for (const std::string& text : warnings)
+    call.notify({{{"warning"}, {text}}, fmt::format("warning: {}\n", printable(text))});
+  if (!warnings.empty() && wants_json(call.arguments()))
+    append_field(printed, "warnings", Value::List(warnings.begin(), warnings.end()));
 }
 
 bool has_mutation(const Arguments& arguments) {

@@ -40,6 +40,10 @@ inline constexpr Field kTransactionFields[] = {
     kIfCommit.with_help("Write only if the head of the mutation's branch is this commit"),
     kYes.with_help("Allow the mutation to update or delete all rows of a type")};
 
+/// Sends them as notices. A result in JSON has them too, because MCP has no notices.
+void add_mutation_warnings(const Call& call, const std::vector<std::string>& warnings,
+                           Value::Object& printed);
+
 /// Whether -e or --file is given.
 bool has_mutation(const Arguments& arguments);
 

@@ -94,8 +94,18 @@ class ProcedureCall final : public ops::Call {
   }
   Status send(ops::Reply reply) override {
     if (memory_ != nullptr) BRAID_TRY(memory_->grow(base::memory_of(reply.value)));
+    take_merge_warnings(reply.value);
     out_.rows.emplace_back().emplace_back(std::move(reply.value));
     return Unit{};
+  }
+  /// A merge, revert or cherry-pick has its warnings in its result, and sends no notices.
+  void take_merge_warnings(const Value::Object& result) {
+    const Value* const listed = json::find(result, "warnings");
+    if (listed == nullptr || !listed->is<Value::List>() || json::find(result, "outcome") == nullptr)
+      return;
+    for (const Value& each : *listed->as<Value::List>()) {
+      if (const auto* const text = each.as<std::string>()) out_.warnings.push_back(*text);
+    }
   }
   Status send_rows(const QueryResult& rows, bool /*continues*/) override {
     for (const auto& row : rows.rows) BRAID_TRY(send({{rows.columns, row}}));

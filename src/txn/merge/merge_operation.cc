@@ -262,6 +262,17 @@ Status check_resolution(const ConflictResolution& resolution,
       .with("conflict", resolution.conflict);
 }
 
+/// Moves the result out of a plan that is about to be committed, and adds the warnings of vectors.
+Status take_result(const history::Store& store, const CommitView& target,
+                   const WriteOptions& options, MergePlan& plan, MergeResult& result) {
+  BRAID_TRY(foresee_plan(options, plan.result));
+  result = std::move(plan.result);
+  if (!plan.commit) return Unit{};
+  plan.commit->totals = &result.changes;
+  return warn_of_vectors(store, target.image, *plan.commit, VectorGapCause::kMerge,
+                         result.warnings);
+}
+
 }  // namespace
 
 Result<MergeResult> with_receipt(const history::Store& store, MergeResult result, Receipt receipt,
@@ -344,9 +355,7 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     if (!plan.commit)  // resolving the conflicts would be in vain
       BRAID_TRY(
           commit::check_unprotected(target.root->view(), target.root->position, target.branch));
-    BRAID_TRY(foresee_plan(options, plan.result));
-    result = std::move(plan.result);
-    if (plan.commit) plan.commit->totals = &result.changes;
+    BRAID_TRY(take_result(store, target, options, plan, result));
     merged_before.reset();
     if (plan.commit && !plan.commit->merge && session.delete_source)
       merged_before = *target.root->branch(source);
@@ -371,7 +380,6 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     }
     close_late_requests(gateway, *merged_before, options);
   }
-  warn_of_merged_texts(writer.store(), *receipt, result.warnings);
   return with_receipt(writer.store(), std::move(result), *std::move(receipt), operations.size());
 }
 
@@ -395,16 +403,13 @@ Result<MergeResult> commit_planned(const write::Writer& writer, RevisionLock& lo
     BRAID_ASSIGN(MergePlan made, plan(store, target,
                                       {writer.options().inline_budget, &lock, options.progress,
                                        rehearsed_source(options)}));
-    BRAID_TRY(foresee_plan(options, made.result));
-    result = std::move(made.result);
-    if (made.commit) made.commit->totals = &result.changes;
+    BRAID_TRY(take_result(store, target, options, made, result));
     return std::move(made.commit);
   };
   BRAID_ASSIGN(std::optional<Receipt> receipt,
                commit_revision(gateway, request_digest(write::Method::review, identity, options),
                                options, planner, &lock));
   if (!receipt) return result;
-  warn_of_merged_texts(writer.store(), *receipt, result.warnings);
   return with_receipt(writer.store(), std::move(result), *std::move(receipt));
 }
 
@@ -435,10 +440,8 @@ Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& loc
     BRAID_ASSIGN(MergePlan plan,
                  plan_session_replay(store, target, found.session, options.strategy,
                                      {writer.options().inline_budget, &lock, options.progress}));
-    BRAID_TRY(foresee_plan(options, plan.result));
-    result = std::move(plan.result);
+    BRAID_TRY(take_result(store, target, options, plan, result));
     if (plan.commit) {
-      plan.commit->totals = &result.changes;
       if (found.is_pending)
         plan.commit->operations.push_back(remove_session(target, found.session));
       return std::move(plan.commit);
@@ -456,7 +459,6 @@ Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& loc
       commit_revision(gateway, request_digest(method, identity, options), options, planner, &lock);
   if (!receipt) return kind.undo ? with_undo_remedy(receipt.error()) : receipt.error();
   if (!*receipt) return result;
-  warn_of_merged_texts(writer.store(), **receipt, result.warnings);
   return with_receipt(writer.store(), std::move(result), **std::move(receipt));
 }
 

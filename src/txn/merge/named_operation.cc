@@ -86,8 +86,8 @@ Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
     result.returned.counts = count_named_changes(target.image.schema().document(), document);
     BRAID_ASSIGN(PlannedCommit planned, plan_named(store, target, document));
     if (planned.catalog != nullptr && schema::has_embedding_index(document)) {
-      BRAID_TRY(warn_of_existing_texts(store, target.image, planned.catalog->schema(),
-                                       result.returned.warnings));
+      BRAID_TRY(warn_of_vectors(store, target.image, planned, VectorGapCause::kIndex,
+                                result.returned.warnings));
     }
     planned.rows.built.footprint.add(std::move(reads));
     return std::optional(std::move(planned));

@@ -12,6 +12,7 @@
 #include "storage/schema/named_syntax.h"
 #include "txn/merge/conversion.h"
 #include "txn/merge/foreseen_plan.h"
+#include "txn/merge/vector_audit.h"
 #include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
 #include "txn/merge/schema_successor.h"
@@ -103,6 +104,7 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
   BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::apply_schema, options));
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
   std::vector<SchemaChange> planned;
+  std::vector<std::string> warnings;
   const Planner plan =
       [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
     const bool is_conversion = is_conversion_to(target, text);
@@ -139,12 +141,15 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
     }
     planned = std::move(migration.plan.changes);
     BRAID_TRY(foresee_schema(options, planned));
+    warnings.clear();
+    BRAID_TRY(
+        warn_of_vectors(store, target.image, migration.commit, VectorGapCause::kSchema, warnings));
     return std::optional(std::move(migration.commit));
   };
   // `allow_drop` is consent and not part of the request, so a retry may omit it.
   BRAID_ASSIGN(std::optional<Receipt> receipt,
                commit_revision(gateway, base::sha256({"schema apply\n", text}), options, plan));
-  SchemaResult result{{}, *std::move(receipt)};
+  SchemaResult result{{}, *std::move(receipt), std::move(warnings)};
   // Not Writer::root(), which fails once the graph is closing: the commit has succeeded.
   if (result.receipt.commit) {
     result.changes = result.receipt.position.value == commit::kUnassigned

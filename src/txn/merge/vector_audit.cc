@@ -6,12 +6,10 @@
 #include <fmt/format.h>
 
 #include "base/util/references.h"
-#include "base/value/fields.h"
 #include "base/value/value_codec.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/named_constraints.h"
-#include "txn/commit/prepared_change.h"
-#include "txn/history/diff.h"
+#include "txn/merge/bulk_merge.h"
 
 namespace braid::merge {
 namespace {
@@ -31,48 +29,105 @@ const schema::Embed* same_embed(const schema::Schema& earlier, const schema::Nod
   return found == known->embeds.end() ? nullptr : &*found;
 }
 
-class VectorAudit {
+/// What a plan does to the nodes of one type.
+class PlannedNodes {
  public:
-  VectorAudit(const history::Store& store, const table::Image& before, const schema::Schema& after)
-      : store_(store), before_(before), after_(after) {}
-
-  /// A new declaration concerns all nodes. A vector that came with it was computed under it.
-  Status count_newly_declared(const table::Image& rows) {
-    for (const schema::NodeType& type : after_.node_types()) {
-      const auto is_new = [&](const schema::Embed& embed) { return is_new_embed(type, embed); };
-      if (std::ranges::none_of(type.embeds, is_new)) continue;
-      BRAID_TRY(rows.scan(type.id, [&](const table::StoredRow& stored) -> Status {
-        for (const schema::Embed* const embed : table::embeds_of(type, stored.row)) {
-          if (is_new(*embed)) BRAID_TRY(count_row(type, *embed, stored.row, &rows == &before_));
-        }
-        return store_.step_row();
-      }));
-    }
-    return Unit{};
+  PlannedNodes(const PlannedCommit& planned, TableId table)
+      : bulk_(planned.bulk.get()), table_(table) {
+    const auto& tables = planned.rows.built.changes.tables;
+    const auto found = std::ranges::find(tables, table, &table::TableChanges::table);
+    if (found != tables.end()) changes_ = found->rows;
   }
 
-  /// Under the other declarations, only a node with another text matters.
-  void count_change(const RowDiff& row) {
-    const schema::NodeType* const type =
-        after_.is_schemaless() ? &after_.node_types().front() : after_.node_type(row.type);
-    if (type == nullptr || !row.after) return;
-    const table::Embeds earlier =
-        row.before ? table::embeds_for(*type, row.before->labels) : table::Embeds();
-    for (const schema::Embed* const embed : table::embeds_for(*type, row.after->labels)) {
-      const std::string text = name_of(*type, embed->text());
-      const std::string vector = name_of(*type, embed->vector());
-      const Value* const value = columnar::find_field(row.after->properties, text);
-      const bool is_unchanged =
-          std::ranges::count(earlier, embed) > 0 && std::ranges::count(row.changed, text) == 0;
-      if (is_unchanged || is_new_embed(*type, *embed) || value == nullptr ||
-          table::embeddable_text(*value) == nullptr)
-        continue;
-      if (columnar::find_field(row.after->properties, vector) == nullptr) {
-        ++missing_;
-      } else if (row.before && std::ranges::count(row.changed, vector) == 0) {
-        ++stale_;
-      }
+  /// Visits each node that the plan may change, once and by id. The row is null if it is deleted.
+  template <class Visit>
+  Status for_each(const Visit& visit) const {
+    for (const table::RowChange& change : changes_) {
+      const bool is_kept = change.kind != table::ChangeKind::remove;
+      BRAID_TRY(visit(change.row.id, is_kept ? &change.row : nullptr));
     }
+    if (bulk_ == nullptr) return Unit{};
+    BRAID_ASSIGN(history::IdMerge ids, bulk_->ids_to_write(table_));
+    std::size_t tag = SIZE_MAX;
+    for (const BulkMerge::SourceFile& file : bulk_->files(table_)) {
+      if (file.is_adopted) BRAID_TRY(ids.add(tag--, file.fragment));
+    }
+    const Draft::Rows& repairs = bulk_->repairs(table_);
+    std::optional<std::string> last;
+    while (true) {
+      BRAID_ASSIGN(auto entry, ids.next());
+      if (!entry) return Unit{};
+      if (last == entry->first) continue;
+      last = std::move(entry->first);
+      const auto repair = repairs.find(*last);
+      BRAID_ASSIGN(const MaybeRow row, repair != repairs.end()
+                                           ? Result<MaybeRow>(repair->second.after)
+                                           : bulk_->rows().row(table_, *last));
+      BRAID_TRY(visit(*last, row ? &*row : nullptr));
+    }
+  }
+
+ private:
+  BulkMerge* bulk_;
+  TableId table_;
+  std::span<const table::RowChange> changes_;
+};
+
+/// A node with the version of its type. Both are null if it does not exist.
+struct NodeVersion {
+  const schema::NodeType* type = nullptr;
+  const table::RowImage* row = nullptr;
+};
+
+/// The value of `member` of `later` in that version of the node.
+const Value& member_in(const NodeVersion& node, const schema::NodeType& later,
+                       schema::Member member) {
+  static const Value absent;
+  if (node.row == nullptr) return absent;
+  const auto& columns = node.type->properties;
+  const auto column =
+      std::ranges::find(columns, later.properties[member.property].id, &schema::Property::id);
+  if (column == columns.end()) return absent;
+  member.property = static_cast<std::size_t>(column - columns.begin());
+  return table::value_of_member(node.row->values, member);
+}
+
+class VectorAudit {
+ public:
+  VectorAudit(const history::Store& store, const table::Image& before)
+      : store_(store), before_(before) {}
+
+  /// A declaration that is new concerns all nodes, and any other only those that change.
+  Status count(const schema::NodeType& type, const PlannedNodes& planned) {
+    const schema::NodeType* known = before_.schema().node_type(type.id);
+    if (known != nullptr && known->is_schemaless != type.is_schemaless) known = nullptr;
+    std::vector<const schema::Embed*> added;
+    for (const schema::Embed& embed : type.embeds) {
+      if (same_embed(before_.schema(), type, embed) == nullptr) added.push_back(&embed);
+    }
+    const bool counts_all = known != nullptr && !added.empty();
+    history::Charge memory(store_);
+    std::vector<std::string> changed;
+    BRAID_TRY(planned.for_each([&](const std::string& id, const table::RowImage* row) -> Status {
+      if (counts_all) {
+        BRAID_TRY(memory.grow(sizeof(std::string) + id.size()));
+        changed.push_back(id);
+      }
+      if (row == nullptr) return Unit{};
+      std::optional<table::StoredRow> earlier;
+      if (known != nullptr) {
+        BRAID_ASSIGN(earlier, before_.whole().row(type.id, id));
+      }
+      count_node(type, added, earlier ? NodeVersion{known, &earlier->row} : NodeVersion{},
+                 {&type, row});
+      return store_.step_row();
+    }));
+    if (!counts_all) return Unit{};
+    return before_.scan(type.id, [&](const table::StoredRow& stored) {
+      const NodeVersion node{known, &stored.row};
+      if (!std::ranges::binary_search(changed, stored.row.id)) count_node(type, added, node, node);
+      return store_.step_row();
+    });
   }
 
   /// `cause` tells why a text has no vector.
@@ -95,91 +150,52 @@ class VectorAudit {
   }
 
  private:
-  static std::string name_of(const schema::NodeType& type, const schema::Member& member) {
-    return type.is_schemaless ? member.name : type.properties[member.property].name;
-  }
-  bool is_new_embed(const schema::NodeType& type, const schema::Embed& embed) const {
-    return same_embed(before_.schema(), type, embed) == nullptr;
-  }
-
-  Status count_row(const schema::NodeType& type, const schema::Embed& embed,
-                   const table::RowImage& row, bool is_unchanged) {
-    if (table::embeddable_text(table::value_of_member(row.values, embed.text())) == nullptr)
-      return Unit{};
-    const Value& vector = table::value_of_member(row.values, embed.vector());
-    if (vector.is_null() || is_unchanged) {
-      ++(vector.is_null() ? missing_ : given_);
-      return Unit{};
+  /// A vector that arrives with its declaration was computed under it.
+  void count_node(const schema::NodeType& type, const table::Embeds& added,
+                  const NodeVersion& before, const NodeVersion& after) {
+    const table::Embeds earlier =
+        before.row != nullptr ? table::embeds_of(type, *before.row) : table::Embeds();
+    for (const schema::Embed* const embed : table::embeds_of(type, *after.row)) {
+      const Value& text = member_in(after, type, embed->text());
+      if (table::embeddable_text(text) == nullptr) continue;
+      const bool is_added = std::ranges::count(added, embed) > 0;
+      if (!is_added && std::ranges::count(earlier, embed) > 0 &&
+          columnar::same_value(text, member_in(before, type, embed->text())))
+        continue;
+      const Value& vector = member_in(after, type, embed->vector());
+      if (vector.is_null()) {
+        ++missing_;
+      } else if (columnar::same_value(vector, member_in(before, type, embed->vector()))) {
+        ++(is_added ? given_ : stale_);
+      }
     }
-    const schema::NodeType* const known = before_.schema().node_type(type.id);
-    if (known == nullptr) return Unit{};
-    const auto column = std::ranges::find(known->properties, type.properties[embed.property].id,
-                                          &schema::Property::id);
-    if (column == known->properties.end()) return Unit{};
-    schema::Member member = embed.vector();
-    member.property = static_cast<std::size_t>(column - known->properties.begin());
-    BRAID_ASSIGN(const auto earlier, before_.row(type.id, row.id));
-    if (earlier &&
-        columnar::same_value(vector, table::value_of_member(earlier->row.values, member)))
-      ++given_;
-    return Unit{};
   }
 
   const history::Store& store_;
   const table::Image& before_;
-  const schema::Schema& after_;
   std::uint64_t missing_ = 0;
   std::uint64_t stale_ = 0;
   std::uint64_t given_ = 0;
 };
 
-Status audit_commit(const history::Store& store, const manifest::CommitRef& commit,
-                    std::vector<std::string>& warnings) {
-  constexpr std::uint64_t kPageRows = 256;
-  const auto root = store.roots.get();
-  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, commit.position));
-  const schema::Schema& types = root->catalogs->schema_at(links.meta.catalog);
-  history::DiffSelection selection{.has_edges = false};
-  bool has_embeds = false;
-  for (const schema::NodeType& type : types.node_types()) {
-    has_embeds = has_embeds || !type.embeds.empty();
-    if (!type.embeds.empty() && !type.is_schemaless) selection.types.push_back(type.name);
-  }
-  if (!has_embeds) return Unit{};
-  BRAID_ASSIGN(const auto before, history::view_of(store, *root, links.first_parent()));
-  BRAID_ASSIGN(const auto after, history::view_of(store, *root, commit));
-  VectorAudit audit(store, before.image, after.image.schema());
-  BRAID_TRY(audit.count_newly_declared(after.image));
-  const auto count_changes = [&audit](history::DiffCursor& cursor) -> Status {
-    while (true) {
-      BRAID_ASSIGN(const std::vector<RowDiff> rows, cursor.next(kPageRows));
-      if (rows.empty()) return Unit{};
-      for (const RowDiff& row : rows) audit.count_change(row);
-    }
-  };
-  BRAID_TRY(history::DiffCursor::read(store, *root, links.first_parent(), commit, selection,
-                                      count_changes));
-  audit.report("a merge, revert or cherry-pick computes none", warnings);
-  return Unit{};
+std::string_view cause_text(VectorGapCause cause) {
+  if (cause == VectorGapCause::kMerge) return "a merge, revert or cherry-pick computes none";
+  return cause == VectorGapCause::kIndex ? "a new index computes none for existing nodes"
+                                         : "a change of the schema computes none";
 }
 
 }  // namespace
 
-Status warn_of_existing_texts(const history::Store& store, const table::Image& image,
-                              const schema::Schema& planned, std::vector<std::string>& warnings) {
-  VectorAudit audit(store, image, planned);
-  BRAID_TRY(audit.count_newly_declared(image));
-  audit.report("a new index computes none for existing nodes", warnings);
+Status warn_of_vectors(const history::Store& store, const table::Image& target,
+                       const PlannedCommit& planned, VectorGapCause cause,
+                       std::vector<std::string>& warnings) {
+  const schema::Schema& types = planned.catalog ? planned.catalog->schema() : target.schema();
+  VectorAudit audit(store, target);
+  for (const schema::NodeType& type : types.node_types()) {
+    if (!type.embeds.empty()) BRAID_TRY(audit.count(type, PlannedNodes(planned, type.id)));
+  }
+  audit.report(cause_text(cause), warnings);
   return Unit{};
-}
-
-void warn_of_merged_texts(const history::Store& store, const Receipt& receipt,
-                          std::vector<std::string>& warnings) {
-  if (!receipt.commit || receipt.replayed || receipt.sequence == Sequence{} ||
-      receipt.position.value == commit::kUnassigned)
-    return;
-  const Status done = audit_commit(store, {*receipt.commit, receipt.position}, warnings);
-  if (!done) warnings.push_back("the vectors were not checked: " + done.error().message());
 }
 
 }  // namespace braid::merge

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// Merges, reverts and schema changes compute no vectors. These functions warn of the texts that
-// such a commit leaves without a vector, or with one that may belong to another text.
+// Merges, reverts and schema changes compute no vectors. This function warns of the texts that
+// such a commit leaves without a vector, or with one that may belong to another text. It reads the
+// plan and not the commit, so a transaction gets the warnings before it commits.
 // Threads: any.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
-#include "braid/graph_types.h"
-#include "txn/history/store.h"
+#include "txn/merge/revision_commit.h"
 
 namespace braid::merge {
 
-/// For a schema that adds indexes to that of `image`, and changes no row.
-Status warn_of_existing_texts(const history::Store& store, const table::Image& image,
-                              const schema::Schema& planned, std::vector<std::string>& warnings);
+enum class VectorGapCause : std::uint8_t { kMerge, kIndex, kSchema };
 
-/// Compares a commit with its first parent. The commit stands, so a failure is also a warning.
-void warn_of_merged_texts(const history::Store& store, const Receipt& receipt,
-                          std::vector<std::string>& warnings);
+/// `target` has the rows on which the commit was planned.
+Status warn_of_vectors(const history::Store& store, const table::Image& target,
+                       const PlannedCommit& planned, VectorGapCause cause,
+                       std::vector<std::string>& warnings);
 
 }  // namespace braid::merge

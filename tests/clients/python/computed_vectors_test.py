@@ -44,6 +44,35 @@ class WithoutAnEndpoint(FolderCase):
             with self.assertWarnsRegex(braid.QueryWarning, "keeps 3 existing vectors"):
                 graph.revert("HEAD~1")
 
+    def test_a_correction_in_a_transaction_warns(self):
+        graph = self.enterContext(braid.init(self.path))
+        for nodes in (3, 30_000):
+            graph.mutate("MATCH (n) DELETE n")
+            graph.load([{"id": n, "text": "tea", "v": [1.0, n]} for n in range(nodes)], "Note")
+            older = graph.create_branch(f"older{nodes}")
+            with self.assertWarnsRegex(braid.QueryWarning, f"keeps {nodes} existing"):
+                graph.mutate(INDEX)
+            older.mutate("MATCH (n:Note) WHERE n.id > 0 SET n.text = 'coffee'")
+            calls = {f"CALL braid.branch.merge('older{nodes}')": f"{nodes - 1} vectors were kept",
+                     "CALL braid.revert('HEAD')": f"{nodes - 1} vectors were kept"}
+            for call, warning in calls.items():
+                with (self.assertWarnsRegex(braid.QueryWarning, warning),
+                      graph.transaction() as step):
+                    step.mutate(call)
+            graph.mutate("DROP INDEX meaning")
+
+    def test_a_schema_with_another_source_warns(self):
+        schema = "node Note {{ id: I64 @key, {}text: String, title: String, v: Vector(2)? {} }}"
+        graph = self.enterContext(braid.init(self.path, schema.format("", "")))
+        graph.load([{"id": 1, "text": "tea", "title": "a", "v": [1.0, 0.5]},
+                    {"id": 2, "text": "bread", "title": "b"}], "Note")
+        for more, source in (("", "text"), ("first: I64?, ", "title")):
+            with warnings.catch_warnings(record=True) as caught:
+                warnings.simplefilter("always")
+                graph.apply_schema(schema.format(more, f'@embed("{source}")'))
+            self.assertRegex("\n".join(str(each.message) for each in caught),
+                             "keeps 1 existing vector.*\n1 text has no vector")
+
     def test_an_index_that_arrives_with_its_vectors_gives_no_warning(self):
         graph = self.enterContext(braid.init(self.path))
         graph.load([{"id": 1, "text": "tea"}], "Note")

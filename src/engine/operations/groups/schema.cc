@@ -12,6 +12,7 @@
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
+#include "engine/operations/transactions.h"
 #include "storage/schema/catalog.h"
 
 namespace braid::ops::schema_group {
@@ -159,12 +160,13 @@ Status run_apply(Call& call) {
     }
     if (!result) return result.error();
     reply_schema_warnings(call, text);
+    Value::Object object = receipt_object(result->receipt);
+    append_field(object, "schema", schema_changes_value(result->changes));
+    add_mutation_warnings(call, result->warnings, object);
     if (!wants_json(arguments)) {
       BRAID_TRY(call.reply_receipt(result->receipt, "the branch already has this schema"));
       return call.reply_bytes(schema_changes_text(result->changes));
     }
-    Value::Object object = receipt_object(result->receipt);
-    append_field(object, "schema", schema_changes_value(result->changes));
     return result->receipt.commit ? call.reply_committed(object) : call.reply(object);
   });
 }
