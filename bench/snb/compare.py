@@ -22,6 +22,7 @@ from workload import Query, Writes, own_queries
 
 SUITES = ["ldbc", "lsqb", "hub", *official.FILES]
 STATES = ["commit", "unflushed", "schemaless", "load"]
+GRAPH_TITLES = {"braid": "typed", "schemaless": "schemaless"}
 BRANCHES = [f"agent-{i}" for i in range(10)]
 COMMITS_PER_QUERY = 5
 UNFLUSHED_COMMITS = 5000
@@ -61,9 +62,12 @@ def run_plan(system: System, plan: Plan) -> Answers:
 def warm_plan(system: System, query: Query, state: str, places: list[Json]) -> Plan:
     """Runs the query once in each place, and then times it while the places take turns."""
     steps = [{**step, **place} for step in query.steps() for place in places]
-    first = (query.title, "first") if state == "warm" else None
-    return [(first, {"steps": steps[-len(places):]}),
-            ((query.title, state), {"steps": steps, "repeat_ms": system.options.warm_ms})]
+    first = {"steps": steps[-len(places):]}
+    start: Plan = [(None, first)]
+    if state == "warm":
+        start = [((query.title, "first"), first),
+                 ((query.title, "next"), {"steps": query.next_steps()})]
+    return [*start, ((query.title, state), {"steps": steps, "repeat_ms": system.options.warm_ms})]
 
 
 def commit_plan(system: System, parts: list[list[Query]]) -> Plan:
@@ -121,7 +125,12 @@ def measure(system: System, queries: list[Query]) -> Answers:
     return answers
 
 
-def report(answers: dict[str, Answers], ratios: dict[str, list[float]]) -> int:
+def are_same_answers(title: str, ours: Json, theirs: Json) -> bool:
+    return "rows" in ours and "rows" in theirs and are_same_rows(
+        *(official.with_ties_ordered(title, each["rows"]) for each in (ours, theirs)))
+
+
+def report(answers: dict[str, Answers], graph: str, ratios: dict[str, list[float]]) -> int:
     """Prints a table, adds to each state's ratios, and returns the number of Braid's failures."""
     states = list(dict.fromkeys(state for _, state in answers["braid"]))
     print(" " * 36 + "".join(f"{state:>10}{'ratio':>8} " for state in states))
@@ -131,14 +140,14 @@ def report(answers: dict[str, Answers], ratios: dict[str, list[float]]) -> int:
         notes: dict[str, str] = {}
         for state in states:
             key = title, "unflushed" if state in ("branches", "past") else state
-            ours = answers["braid"].get((title, state), {"error": "not run"})
+            ours = answers[graph].get((title, state), {"error": "not run"})
             peers = {name: answers[name].get(key, {"error": "not run"}) for name in PACKAGES}
             times = []
             for name, answer in {"braid": ours, **peers}.items():
                 if "error" in answer:
                     notes.setdefault(name, f"{state}: {answer['error']}")
                 elif name in peers and "rows" in ours:
-                    if are_same_rows(ours["rows"], answer["rows"]):
+                    if are_same_answers(title, ours, answer):
                         times.append((answer["ms"], name))
                     else:
                         notes[name] = (f"{state}: DIFFERENT {str(answer['rows'])[:80]}, "
@@ -157,39 +166,20 @@ def report(answers: dict[str, Answers], ratios: dict[str, list[float]]) -> int:
     return failed
 
 
-def report_schemaless(typed: Answers, answers: Answers, ratios: dict[str, list[float]]) -> int:
-    """Like report(), but a failure is an answer that differs from the typed graph's."""
-    states = list(dict.fromkeys(state for _, state in typed))
-    print(" " * 36 + "".join(f"{state:>10}{'ratio':>8} " for state in states))
-    failed = 0
-    for title in dict.fromkeys(title for title, _ in typed):
-        line, notes = f"{title:36}", []
-        for state in states:
-            ours, theirs = answers.get((title, state), {}), typed.get((title, state), {})
-            if "rows" in ours and "rows" in theirs and are_same_rows(
-                    *(official.with_ties_ordered(title, each["rows"]) for each in (ours, theirs))):
-                ratios[state].append(ours["ms"] / theirs["ms"])
-                line += f"{ours['ms']:10.3f}{ratios[state][-1]:8.1f} "
-            else:
-                line += f"{ours.get('ms', 0):10.3f}{'-':>8} "
-                notes.append(f"    {state}: DIFFERENT {str(ours)[:120]}, typed {str(theirs)[:120]}")
-        failed += len(notes)
-        print(line, *notes[:1], sep="\n", flush=True)
-    return failed
-
-
-def compare_loads(folder: Path, options: argparse.Namespace) -> float:
-    with tempfile.TemporaryDirectory(dir=folder) as scratch:
-        typed, ours = (System(name, folder, options).load_into(Path(scratch) / name)
-                       for name in ("braid", "schemaless"))
-    print(f"load: {typed:.2f} s typed, {ours:.2f} s schemaless, ratio {ours / typed:.1f}")
-    return ours / typed
+def report_differences(typed: Answers, schemaless: Answers) -> int:
+    """Compares the two graphs, which also covers the queries that no peer answers."""
+    different = [key for key, answer in typed.items()
+                 if not are_same_answers(key[0], schemaless.get(key, {}), answer)]
+    for key in different:
+        print(f"{', '.join(key)}: DIFFERENT {str(schemaless.get(key))[:120]}, "
+              f"typed {str(typed[key])[:120]}")
+    return len(different)
 
 
 def compare(options: argparse.Namespace, scale: int) -> int:
-    ratios: dict[str, list[float]] = collections.defaultdict(list)
-    slowdowns: dict[str, list[float]] = collections.defaultdict(list)
-    names = ["braid", *(["schemaless"] if "schemaless" in options.states else []), *PACKAGES]
+    graphs = ["braid", *(["schemaless"] if "schemaless" in options.states else [])]
+    ratios: dict[str, dict[str, list[float]]] = {
+        graph: collections.defaultdict(list) for graph in graphs}
     failed = 0
     for suite in options.suites:
         queries = (official.queries(suite, options.official) if suite in official.FILES
@@ -199,24 +189,26 @@ def compare(options: argparse.Namespace, scale: int) -> int:
             continue
         folder = prepare_data(options.directory, suite, scale).parent
         answers = {}
-        for system in (System(name, folder, options) for name in names):
+        for system in (System(name, folder, options) for name in [*graphs, *PACKAGES]):
             system.load()
             answers[system.name] = measure(system, queries) if queries else run_plan(
                 system, [((title, "hub"), request) for title, request in hub.requests().items()])
-        print(f"\n{suite} at scale {scale}: Braid's ms, and the ratio of the faster peer (K or L)")
-        failed += report(answers, ratios)
+        for graph in graphs:
+            print(f"\n{suite} at scale {scale}, {GRAPH_TITLES[graph]}: Braid's ms, "
+                  "and the ratio of the faster peer (K or L)")
+            failed += report(answers, graph, ratios[graph])
         if "schemaless" in answers:
-            print(f"\n{suite} at scale {scale}, schemaless: ms, and the ratio to the typed graph")
-            failed += report_schemaless(answers["braid"], answers["schemaless"], slowdowns)
+            failed += report_differences(answers["braid"], answers["schemaless"])
         if "load" in options.states and not options.only:
-            slowdowns["load"].append(compare_loads(folder, options))
+            for name in [*GRAPH_TITLES, "ladybug"]:
+                with tempfile.TemporaryDirectory(dir=folder) as scratch:
+                    System(name, folder, options).load(Path(scratch) / name)
     print()
-    for state, column in ratios.items():
-        print(f"{state:10} geometric mean {statistics.geometric_mean(column):6.1f}; "
-              f"{sum(ratio < 1 for ratio in column)} of {len(column)} are slower")
-    for state, column in slowdowns.items():
-        print(f"schemaless, {state:10} geometric mean {statistics.geometric_mean(column):6.1f}; "
-              f"{sum(ratio > 2 for ratio in column)} of {len(column)} take over twice as long")
+    for graph, columns in ratios.items():
+        for state, column in columns.items():
+            print(f"{GRAPH_TITLES[graph]:10} {state:10} geometric mean "
+                  f"{statistics.geometric_mean(column):6.1f}; "
+                  f"{sum(ratio < 1 for ratio in column)} of {len(column)} are slower")
     return failed
 
 
@@ -227,9 +219,9 @@ def main() -> int:
     parser.add_argument("--scales", type=int, nargs="+", default=[1, 10])
     parser.add_argument("--suites", nargs="+", choices=SUITES, default=SUITES)
     parser.add_argument("--states", nargs="*", choices=STATES, default=STATES,
-                        help="besides first and warm; unflushed includes branches and past, "
+                        help="besides first, next and warm; unflushed includes branches and past, "
                              "schemaless repeats them all without a schema, and load times a load "
-                             "with and without one")
+                             "with and without one, and Ladybug's")
     parser.add_argument("--official", type=Path, nargs="+", default=[], metavar="CHECKOUT",
                         help="of LDBC's ldbc_snb_interactive_v1_impls and ldbc_snb_bi")
     parser.add_argument("--only", default="", help="a regular expression for the queries' titles")

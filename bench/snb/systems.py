@@ -89,8 +89,8 @@ class System:
             self.run(program, "load", path, "--data", data / "*.csv")
             return time.monotonic() - start
 
-    def load(self) -> None:
-        path = self.folder / self.name
+    def load(self, path: Path | None = None) -> None:
+        path = path or self.folder / self.name
         if path.exists():
             return
         seconds = self.load_into(path)

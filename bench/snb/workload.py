@@ -30,6 +30,14 @@ PARAMETERS: dict[str, list[object]] = {
     "month": [3, 5, 11],
     "workFromYear": [2009, 2010, 2011],
 }
+# With these, the second to fourth run all have parameters that the process has not seen.
+SECOND_RUN: dict[str, object] = {
+    "personId": 4398046512201, "person1Id": 4398046512201, "person2Id": PERSONS[1],
+    "messageId": 962072678899, "firstName": "Carlos", "tagName": "Muammar_Gaddafi",
+    "tagClassName": "MusicalArtist", "countryName": "Japan", "countryXName": "Peru",
+    "countryYName": "Brazil", "startDate": 1301616000000, "endDate": 1349049600000,
+    "minDate": 1349049600000, "maxDate": 1333238400000, "month": 7, "workFromYear": 2012,
+}
 EITHER = ":Post|Comment)"
 NEW_IDS = 1 << 52
 
@@ -48,6 +56,11 @@ class Query:
         return [{"text": self.text,
                  "parameters": {name: PARAMETERS[name][i] for name in self.names}}
                 for i in range(len(PERSONS) if self.names else 1)]
+
+    def next_steps(self) -> list[Json]:
+        """The three runs that follow a first one with the last of steps()."""
+        second = {"text": self.text, "parameters": {name: SECOND_RUN[name] for name in self.names}}
+        return [second, *(2 * self.steps())[:2]]
 
     def halves(self) -> list["Query"]:
         """For a count over two labels, the two counts that add up to it."""

@@ -177,11 +177,42 @@ std::int64_t read_signed(base::ByteReader& reader) {
 
 void put_document(base::ByteWriter& writer, const Value& value);
 
+std::size_t varint_size(std::uint64_t number) {
+  return (static_cast<std::size_t>(std::bit_width(number | 1U)) + 6) / 7;
+}
+
+std::size_t signed_size(std::int64_t number) {
+  return 1 + varint_size((static_cast<std::uint64_t>(number) << 1) ^
+                         static_cast<std::uint64_t>(number >> 63));
+}
+
+std::size_t with_length(std::size_t size) { return varint_size(size) + size; }
+
+/// The size of what put_document() writes. Nothing for a value that contains a list, or an object
+/// within an object, whose elements would then be visited once more at each level.
+std::optional<std::size_t> flat_size(const Value& value, bool is_member = false) {
+  if (const auto* text = value.as<std::string>()) return 1 + text->size();
+  if (const auto* integer = value.as<std::int64_t>()) return signed_size(*integer);
+  if (value.is<double>()) return 1 + sizeof(double);
+  if (value.is_null() || value.is<bool>()) return 1;
+  if (const auto* date = value.as<Date>()) return signed_size(date->days);
+  if (const auto* time = value.as<DateTime>()) return signed_size(time->ms);
+  const auto* const object = value.as<Value::Object>();
+  if (object == nullptr || is_member) return std::nullopt;
+  std::size_t size = 1;
+  for (std::size_t i = 0; i < object->names.size(); ++i) {
+    const std::optional<std::size_t> member = flat_size(object->values[i], true);
+    if (!member) return std::nullopt;
+    size += with_length(object->names[i].size()) + with_length(*member);
+  }
+  return size;
+}
+
 /// Writes the length of the encoding, then the encoding.
 void put_child(base::ByteWriter& writer, const Value& value) {
-  const auto* text = value.as<std::string>();
-  if (text == nullptr) return writer.bytes(encode_document(value));
-  writer.varint(1 + text->size());
+  const std::optional<std::size_t> size = flat_size(value);
+  if (!size) return writer.bytes(encode_document(value));
+  writer.varint(*size);
   put_document(writer, value);
 }
 
@@ -241,7 +272,7 @@ void put_document(base::ByteWriter& writer, const Value& value) {
   }
 }
 
-std::optional<Value> decode_at(std::string_view bytes, std::size_t depth);
+std::optional<Value> decode_at(const DocumentView& view, std::size_t depth);
 
 std::optional<Value> decode_children(const DocumentView& view, std::size_t depth) {
   if (depth == kDocumentDepthMax) return std::nullopt;
@@ -253,11 +284,17 @@ std::optional<Value> decode_children(const DocumentView& view, std::size_t depth
                        kFloatElementBytes);
     rest = take_floats(rest, [&out](double number) { out.values.emplace_back(number); });
   }
+  if (is_object) {
+    std::size_t count = 0;
+    for (base::ByteReader in(rest); in.remaining() > 0; in.bytes(), in.bytes()) ++count;
+    out.names.reserve(count);
+    out.values.reserve(count);
+  }
   base::ByteReader reader(rest);
   while (reader.remaining() > 0) {
     if (is_object && !is_valid_text(out.names.emplace_back(reader.bytes()))) return std::nullopt;
     // A failed read gives no bytes, which encode no document.
-    std::optional<Value> child = decode_at(reader.bytes(), depth + 1);
+    std::optional<Value> child = decode_at(view_document(reader.bytes()), depth + 1);
     if (!child) return std::nullopt;
     out.values.push_back(*std::move(child));
   }
@@ -265,9 +302,8 @@ std::optional<Value> decode_children(const DocumentView& view, std::size_t depth
   return is_object ? Value(std::move(out)) : Value(std::move(out.values));
 }
 
-std::optional<Value> decode_at(std::string_view bytes, std::size_t depth) {
+std::optional<Value> decode_at(const DocumentView& view, std::size_t depth) {
   using enum DocumentView::Kind;
-  const DocumentView view = view_document(bytes);
   switch (view.kind) {
     case kNull: return Value();
     case kBool: return Value(view.integer != 0);
@@ -317,14 +353,64 @@ Status check_document(const Value& value) { return DocumentCheck().check(value, 
 
 std::string encode_document(const Value& value) {
   base::ByteWriter writer;
+  if (const std::optional<std::size_t> size = flat_size(value)) writer.reserve(*size);
   put_document(writer, value);
   return std::move(writer).take();
 }
 
-Result<Value> decode_document(std::string_view bytes) {
-  std::optional<Value> value = decode_at(bytes, 0);
+void append_sized_document(base::ByteWriter& out, const Value& value) { put_child(out, value); }
+
+Result<Value> decode_document(std::string_view bytes) { return decode_view(view_document(bytes)); }
+
+Result<Value> decode_view(const DocumentView& view) {
+  std::optional<Value> value = decode_at(view, 0);
   if (!value) return corrupt_document();
   return *std::move(value);
+}
+
+void begin_object(base::ByteWriter& out) { put_marker(out, Marker::kObject); }
+
+void append_member(base::ByteWriter& out, std::string_view name, const DocumentView& value) {
+  using enum DocumentView::Kind;
+  const auto put_bytes = [&out](Marker marker, std::string_view payload) {
+    out.varint(1 + payload.size());
+    put_marker(out, marker);
+    out.raw(payload);
+  };
+  const auto put_varint = [&](Marker marker) {
+    out.varint(signed_size(value.integer));
+    put_signed(out, marker, value.integer);
+  };
+  const auto put_word = [&out](Marker marker, std::uint64_t bits) {
+    out.varint(1 + sizeof bits);
+    put_marker(out, marker);
+    out.u64(bits);
+  };
+  out.bytes(name);
+  switch (value.kind) {
+    case kBool: return put_bytes(value.integer != 0 ? Marker::kTrue : Marker::kFalse, {});
+    case kInteger: return put_varint(Marker::kInteger);
+    case kDate: return put_varint(Marker::kDate);
+    case kDateTime: return put_varint(Marker::kDateTime);
+    case kUnsigned: return put_word(Marker::kUnsigned, static_cast<std::uint64_t>(value.integer));
+    case kFloat: return put_word(Marker::kFloat, std::bit_cast<std::uint64_t>(value.real));
+    case kString: return put_bytes(Marker::kString, value.bytes);
+    case kBlob: return put_bytes(Marker::kBlob, value.bytes);
+    case kList: return put_bytes(Marker::kList, value.bytes);
+    case kObject: return put_bytes(Marker::kObject, value.bytes);
+    case kTemporal:
+      return put_bytes(static_cast<Marker>(kTemporalMarkerBase + static_cast<int>(value.tag)),
+                       value.bytes);
+    default: return put_bytes(Marker::kNull, {});
+  }
+}
+
+Result<DocumentView> view_member(std::string_view object, std::string_view key) {
+  BRAID_ASSIGN(const auto member, find_member(object, key));
+  const DocumentView view =
+      member ? view_document(*member) : DocumentView{DocumentView::Kind::kNull};
+  if (view.kind == DocumentView::Kind::kCorrupt) return corrupt_document();
+  return view;
 }
 
 DocumentView view_document(std::string_view bytes) {

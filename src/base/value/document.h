@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/util/coding.h"
 #include "braid/result.h"
@@ -35,6 +36,8 @@ Status check_document(const Value& value);
 
 /// Requires: `value` is canonical.
 std::string encode_document(const Value& value);
+/// Appends the size of the encoding as a varint, and the encoding.
+void append_sized_document(base::ByteWriter& out, const Value& value);
 /// `corrupt` unless `bytes` is exactly the encoding of a document.
 Result<Value> decode_document(std::string_view bytes);
 
@@ -61,9 +64,22 @@ struct DocumentView {
   double real = 0;
   std::string_view bytes = {};
 };
+using NamedView = std::pair<std::string_view, DocumentView>;
 /// Takes constant time and does not allocate. Text and nested values are not validated.
 DocumentView view_document(std::string_view bytes);
 
+/// The encoding that the view was made of. Requires: view_document() of a list or an object.
+inline std::string_view container_bytes(const DocumentView& view) {
+  return {view.bytes.data() - 1, view.bytes.size() + 1};
+}
+Result<Value> decode_view(const DocumentView& view);
+
+// These two encode an object. Requires: names ascend, and no value is kCorrupt.
+void begin_object(base::ByteWriter& out);
+void append_member(base::ByteWriter& out, std::string_view name, const DocumentView& value);
+
+/// As find_member(). Its kind is kNull if there is no such member.
+Result<DocumentView> view_member(std::string_view object, std::string_view key);
 /// The encoded value of one member, or nothing if there is no such member or the document is not
 /// an object. Other members are skipped by their length. Errors: `corrupt`.
 Result<std::optional<std::string_view>> find_member(std::string_view object, std::string_view key);

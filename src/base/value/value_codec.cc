@@ -116,7 +116,7 @@ void encode_scalar(base::ByteWriter& writer, ScalarKind kind, const Value& value
     case ScalarKind::f64: return writer.u64(stored_bits(get<double>(value)));
     case ScalarKind::date: return writer.varint(zigzag(get<Date>(value).days));
     case ScalarKind::date_time: return writer.varint(zigzag(get<DateTime>(value).ms));
-    case ScalarKind::json: return writer.bytes(encode_document(value));
+    case ScalarKind::json: return append_sized_document(writer, value);
   }
 }
 

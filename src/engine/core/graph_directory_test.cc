@@ -54,13 +54,13 @@ TEST(FormatStampText, ASecondDigitKeepsTheSize) {
 }
 
 TEST(FormatStampText, AnotherFormatIsToldApartFromDamage) {
-  for (const char* number : {"0", "14", "4294967295", "4294967296", "99999999999999999999999"}) {
+  for (const char* number : {"0", "15", "4294967295", "4294967296", "99999999999999999999999"}) {
     // A later format may have other lines behind its number.
     const auto other =
         backend::parse_format_stamp(std::string("braid graph\nformat: ") + number + "\nnews: 1\n");
     ASSERT_EQ(code_of(other), ErrorCode::format_mismatch) << number;
     EXPECT_EQ(*other.error().detail("found"), number);
-    EXPECT_EQ(*other.error().detail("supported"), "13");
+    EXPECT_EQ(*other.error().detail("supported"), "14");
   }
 }
 

@@ -435,7 +435,7 @@ LintReport lint_cypher(std::string_view text, const schema::Schema& schema) {
   LintReport report;
   for (const SourceSpan& span : scanner.statements()) {
     const auto compiled = cypher::compile(text.substr(span.byte, span.length), schema, {},
-                                          engine::built_in_procedures());
+                                          engine::built_in_procedures);
     if (!compiled)
       report.findings.push_back(finding_of(engine::placed_in_script(compiled.error(), span)));
   }

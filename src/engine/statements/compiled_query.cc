@@ -48,7 +48,7 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
       return Error(ErrorCode::bad_request, "a Cypher statement has no name; leave the name out")
           .with("query", std::string(query.name));
     }
-    BRAID_ASSIGN(statement, cypher::compile(query.text, schema, procedures, built_in_procedures()));
+    BRAID_ASSIGN(statement, cypher::compile(query.text, schema, procedures, built_in_procedures));
     statement.may_skip_errors = true;
     if (!schema.is_schemaless()) add_arrow_warnings(statement, schema);
     if (statement.relation.empty() && statement.mode != algebra::Statement::Mode::explain) {

@@ -96,7 +96,9 @@ struct StatementBuild {
       returned->counts = execution.counts();
       returned->warnings = execution.warnings();
     }
-    return execution.changes(table::MutationBuilder(image, {hash_salt, vectors.get()}));
+    return execution.changes(
+        table::MutationBuilder(image, {hash_salt, vectors.get()}),
+        allowance->is_in_sequencer ? env::Crew() : env::Crew(core.env().workers, 0));
   }
 };
 

@@ -18,7 +18,7 @@ struct BoundStatement {
 };
 
 struct InnerCall {
-  algebra::ProcedureSignatures built_ins;
+  algebra::ListProcedures built_ins;
   /// A map or null.
   datum::Datum parameters;
   bool may_write = false;

@@ -129,7 +129,7 @@ Procedures cypher_procedures(algebra::ProcedureSignatures (*built_ins)()) {
     const bool writes = cypher::is_writing_procedure(name);
     all.push_back(define(std::move(signature), [=](Routine& call) -> Status {
       if (call[0].is_null()) return invalid_argument("the inner statement is null; pass a String");
-      return body(call, InnerCall{built_ins(), call[1], writes});
+      return body(call, InnerCall{built_ins, call[1], writes});
     }));
   };
   const std::string prefix = "apoc.cypher.";

@@ -406,7 +406,7 @@ Status project_queries(const Call& call, BuiltIns built_ins) {
   Config config = call.config();
   const bool validates = config.flag("validateRelationships", true);
   const apoc::InnerCall inner{
-      .built_ins = built_ins(), .parameters = config.take("parameters"), .has_variables = false};
+      .built_ins = built_ins, .parameters = config.take("parameters"), .has_variables = false};
   if (!inner.parameters.is_null() && !inner.parameters.is(Type::map))
     config.refuse("parameters", "a map");
   BRAID_ASSIGN(const std::string node_query, call.text(1));

@@ -48,5 +48,7 @@ struct ProcedureSignature {
 
 /// The signatures must outlive the statements that are compiled with them.
 using ProcedureSignatures = std::span<const ProcedureSignature* const>;
+/// Making the list takes longer than compiling most statements, so it is asked for only if needed.
+using ListProcedures = ProcedureSignatures (*)();
 
 }  // namespace braid::algebra

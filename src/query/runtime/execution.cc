@@ -173,9 +173,10 @@ Result<Rows> Execution::collect() {
   }
 }
 
-Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder) {
+Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder,
+                                               const env::Crew& crew) {
   if (context_.writer) BRAID_TRY(context_.writer->check_deleted_nodes());
-  auto staged = stage_changes(context_.graph, std::move(builder));
+  auto staged = stage_changes(context_.graph, std::move(builder), crew);
   BRAID_TRY(context_.graph.damage());
   if (staged && context_.writer) staged->merged_patterns = context_.writer->take_patterns();
   return staged;

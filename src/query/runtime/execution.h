@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/env/crew.h"
 #include "query/plan/printer.h"
 #include "query/runtime/pipeline.h"
 
@@ -33,7 +34,7 @@ class Execution {
   /// again if the execution starts anew in order to spill.
   Status read_batches(const BatchReader& read);
   /// What a writing statement changes. Requires: all rows have been read.
-  Result<table::BuiltChanges> changes(table::MutationBuilder builder);
+  Result<table::BuiltChanges> changes(table::MutationBuilder builder, const env::Crew& crew = {});
 
   /// The plan with the rows that each operator has returned. Requires: Request::wants_profile.
   std::vector<algebra::PlanStep> profile();

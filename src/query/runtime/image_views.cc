@@ -220,7 +220,7 @@ bool ImageViews::is_derivable(const LookUps& look_ups, const table::Image& image
 
 bool ImageViews::is_quick_to_open(const LookUps& look_ups, const table::Image& image) {
   const auto pays = [&](double speedup) { return look_ups.count * speedup >= look_ups.worth; };
-  if (!look_ups.are_remote && !pays(kStoredViewSpeedup)) return false;
+  if (!look_ups.are_slow && !pays(kStoredViewSpeedup)) return false;
   const schema::Schema& schema = image.schema();
   const schema::EdgeType* const edge = schema.edge_type(look_ups.table);
   if (image.may_hide(look_ups.table) &&

@@ -2,6 +2,7 @@
 #include "query/runtime/view_cache.h"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <map>
 #include <set>
@@ -10,7 +11,7 @@ namespace braid::exec {
 namespace {
 
 // For one view on one branch. The older versions serve readers whose snapshots are a little behind.
-constexpr std::size_t kViewVersionsMax = 8;
+constexpr std::size_t kViewVersionsMax = 10;
 constexpr std::size_t kViewBasesMax = 3;
 // What a version takes beyond its rows: the tree nodes that it does not share.
 constexpr std::size_t kViewVersionBytes = 8192;
@@ -20,6 +21,25 @@ constexpr std::size_t kViewObjectBytes = 2048;
 constexpr std::size_t kViewNameCopies = 8;
 // The arrays of a smaller base are too short for env::CacheMemory, so the pool counts them.
 constexpr std::size_t kSmallViewBaseBytes = std::size_t{256} << 10U;
+
+// A statement that has been overtaken by more commits than there are versions derives its views
+// from an *anchor*, and not from all unflushed rows. The log is divided into spans of equal length.
+// The anchors are the first version in the span of the latest one, and in the last span before it.
+template <class Entry>
+std::array<const Entry*, 2> anchors_of(const std::vector<Entry>& entries, const Entry& latest) {
+  constexpr std::uint64_t kSpanRecords = 256;
+  const auto position = [](const Entry& entry) { return entry.lineage.front().up_to.value; };
+  const auto span = [&](const Entry& entry) { return position(entry) / kSpanRecords; };
+  std::array<const Entry*, 2> anchors{};
+  for (const Entry& entry : entries) {
+    if (entry.version.origin != latest.version.origin) continue;
+    const Entry*& anchor = anchors[span(entry) == span(latest) ? 0 : 1];
+    if (anchor == nullptr || span(entry) > span(*anchor) ||
+        (span(entry) == span(*anchor) && position(entry) < position(*anchor)))
+      anchor = &entry;
+  }
+  return anchors;
+}
 
 }  // namespace
 
@@ -138,7 +158,7 @@ void ViewCache::drop_orphans(Branches::Access& branches, Entries& dropped) {
   branches.erase_if([](const auto& branch) { return branch.value.empty(); });
 }
 
-// The version of the latest image stays, however many past commits are read.
+// The version of the latest image stays, however many past commits are read, and so do its anchors.
 void ViewCache::drop_old_versions(Entries& entries, Entries& dropped) {
   const auto bases = [&entries] {
     std::size_t count = 0;
@@ -153,8 +173,10 @@ void ViewCache::drop_old_versions(Entries& entries, Entries& dropped) {
   while (entries.size() > kViewVersionsMax || bases() > kViewBasesMax) {
     const auto latest = std::ranges::max_element(
         entries, {}, [](const Entry& entry) { return entry.lineage.front().up_to; });
+    const auto anchors = anchors_of(entries, *latest);
     const auto unused = std::ranges::min_element(entries, {}, [&](const Entry& entry) {
-      return &entry == &*latest ? UINT64_MAX : entry.last_use;
+      if (&entry == &*latest) return UINT64_MAX;
+      return std::ranges::count(anchors, &entry) > 0 ? UINT64_MAX - 1 : entry.last_use;
     });
     dropped.push_back(std::move(*unused));
     entries.erase(unused);

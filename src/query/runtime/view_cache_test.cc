@@ -42,7 +42,7 @@ TEST_F(ViewCacheTest, PastCommitsDoNotEvictTheLatest) {
   for (std::uint64_t position = 1; position <= 50; ++position) add(1, position, this);
   EXPECT_EQ(find(1, 101), 100U);
   EXPECT_EQ(find(1, 99), 50U);
-  EXPECT_EQ(find(1, 10), 0U);
+  EXPECT_EQ(find(1, 10), 1U);  // the anchor
 }
 
 TEST_F(ViewCacheTest, ErasingABranchLeavesTheOthers) {

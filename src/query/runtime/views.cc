@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "query/runtime/schemaless/member_column.h"
 #include "storage/index/shared_topology.h"
 
 namespace braid::exec {
@@ -18,8 +17,7 @@ constexpr std::size_t kPatchCandidatesMax = 4;
 }  // namespace
 
 Views::Views(env::Workers* workers)
-    : members_(std::make_shared<MemberCache>()),
-      cache_(16 * env::CachePool::of_process().stream_bytes(),
+    : cache_(16 * env::CachePool::of_process().stream_bytes(),
              [this] { forget_images(); }),  // they may hold the evicted views
       workers_(workers) {}
 

@@ -28,7 +28,6 @@
 namespace braid::exec {
 
 class DerivedViews;
-class MemberCache;
 class Views;
 
 /// Rows and edges that a plan looks up one by one. Where queries ask for many, one after the other,
@@ -40,8 +39,9 @@ struct LookUps {
   double count = 0;
   /// About how many take as long as it takes to number the table.
   double worth = 0;
-  /// Each may wait for a back end several times, which takes longer than opening a stored view.
-  bool are_remote = false;
+  /// Each may wait for a back end several times, or open many files, which takes longer than
+  /// opening a stored view.
+  bool are_slow = false;
 };
 
 class ImageViews : public std::enable_shared_from_this<ImageViews> {
@@ -237,7 +237,6 @@ class Views {
   /// Does the first piece of what is to be done beside.
   env::NextStep step() BRAID_EXCLUDES(work_mutex_);
 
-  const std::shared_ptr<MemberCache> members_;
   /// Owns those of ImageViews::remember().
   env::Cache<const void*, std::shared_ptr<const void>> results_{{.entries_max = kImagesMax}};
   mutable env::Mutex mutex_;

@@ -30,7 +30,7 @@ inline constexpr std::uint32_t kFirstFormat = 1;
 /// 3 adds Json, schemaless graphs and edge types with several pairs of endpoints.
 /// 4 adds outbox consumers and fragments that store nullable vectors as variable-size lists.
 /// docs/formats/directory.md lists what 5 to 13 add.
-inline constexpr std::uint32_t kFormat = 13;
+inline constexpr std::uint32_t kFormat = 14;
 
 struct FormatStamp {
   std::uint32_t format = kFirstFormat;

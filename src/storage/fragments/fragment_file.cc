@@ -98,7 +98,8 @@ Result<table::Pin> FragmentFile::finish() {
     BRAID_TRY(store_.upgrade_format_(table::kCompactVectorsFormat));
   }
   if (store_.upgrade_format_ && parts_->writer->is_packed()) {
-    BRAID_TRY(store_.upgrade_format_(table::kPackedFormat));
+    BRAID_TRY(store_.upgrade_format_(type_->is_schemaless ? table::kShreddedFormat
+                                                          : table::kPackedFormat));
   }
   if (store_.upgrade_format_ && parts_->writer->has_point()) {
     BRAID_TRY(store_.upgrade_format_(columnar::kPointFormat));

@@ -73,7 +73,8 @@ class TopologyRound {
       const auto& targets = nodes_.at(type.targets).resolver;
       const auto edges = table::FragmentRows::of(image, type.edges, options.may_go_on);
       if (!edges || !sources || !targets) return;
-      const auto built = index::build_topology(**edges, *sources, *targets, options.may_go_on);
+      const auto built = index::build_topology(**edges, *sources, *targets, options.may_go_on,
+                                               types_.size() == 1 ? options.crew : env::Crew());
       if (built && options.may_go_on()) write(image, type.key, *built);
     });
   }
@@ -118,9 +119,9 @@ bool FragmentStore::store_topologies(const table::Image& image, const TopologyOp
   const auto write = [&](const table::Image& files, const index::TopologyKey& key,
                          const index::TopologyArrays& arrays) {
     const Result<std::string> appendix =
-        schema.is_schemaless()
-            ? index::EdgesByType::encode(files, arrays, key, indexes(), options.may_go_on)
-            : std::string();
+        schema.is_schemaless() ? index::EdgesByType::encode(files, arrays, key, indexes(),
+                                                            options.may_go_on, options.crew)
+                               : std::string();
     if (!appendix) return;
     const std::string bytes = index::TopologyFile::encode(arrays, key, *appendix);
     static_cast<void>(replace_index(topology_path_of(*key.owner, key.identity.low), bytes).ok());

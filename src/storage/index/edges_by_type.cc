@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <utility>
 
 #include "base/env/partial_file.h"
 #include "base/util/hash.h"
@@ -60,16 +61,21 @@ class TypeSplitter {
 
   /// Appends the entries of the list of types, and their files.
   Status run(const TopologyKey& key, base::ByteWriter& list, std::string& files,
-             const table::MayGoOn& may_go_on) {
-    for (std::size_t side = 0; side < 2; ++side) measure(side);
+             const table::MayGoOn& may_go_on, const env::Crew& crew) {
+    crew.run(2, [this](std::size_t side) { measure(side); });
     choose(kOffsetsPerRowMax * (key.edges + key.sources));
-    for (std::size_t side = 0; side < 2 && parts_.size() > 1; ++side) {
-      BRAID_TRY(may_go_on());
-      fill(side);
-    }
+    BRAID_TRY(may_go_on());
+    if (parts_.size() > 1) crew.run(2, [this](std::size_t side) { fill(side); });
+    BRAID_TRY(may_go_on());
+    crew.run(parts_.size() > 1 ? parts_.size() : 0, [&](std::size_t i) {
+      Part& part = parts_[i];
+      if (part.arrays) part.file = TopologyFile::encode(std::exchange(*part.arrays, {}), key);
+    });
+    std::size_t size = 0;
+    for (const Part& part : parts_) size += part.file.size();
+    files.reserve(size);
     for (std::size_t i = 0; i < parts_.size(); ++i) {
       if (!parts_[i].arrays) continue;
-      BRAID_TRY(may_go_on());
       const EdgesByType::Type& type = parts_[i].type;
       list.bytes(edges_.sets[i].front());
       list.varint(type.edges);
@@ -80,10 +86,8 @@ class TypeSplitter {
         list.varint(type.labels[side].size());
         for (const std::string& label : type.labels[side]) list.bytes(label);
       }
-      const std::size_t before = files.size();
-      if (parts_.size() > 1) files += TopologyFile::encode(*parts_[i].arrays, key);
-      list.varint(files.size() - before);
-      parts_[i].arrays.reset();
+      list.varint(parts_[i].file.size());
+      files += std::exchange(parts_[i].file, {});
     }
     return Unit{};
   }
@@ -93,37 +97,46 @@ class TypeSplitter {
     EdgesByType::Type type;
     /// Null unless it is stored.
     std::unique_ptr<TopologyArrays> arrays;
+    std::string file;
   };
 
-  /// Calls `visit(part, node, neighbour, edge)` in the order of one side's arrays.
+  /// Calls `visit(position of the part, node, neighbour, edge)` in the order of one side's arrays.
   template <class Visit>
   void for_each_edge(std::size_t side, const Visit& visit) {
     const auto* const arrays = &all_.arrays[side * kArraysPerSide];
     for (RowNumber node = 0; node + 1 < arrays[kOffsets].size(); ++node) {
       for (std::uint32_t at = arrays[kOffsets][node]; at < arrays[kOffsets][node + 1]; ++at) {
         const RowNumber edge = arrays[kEdges][at];
-        visit(parts_[edges_.of_rows[edge]], node, arrays[kNodes][at], edge);
+        visit(edges_.of_rows[edge], node, arrays[kNodes][at], edge);
       }
     }
   }
 
+  // The two sides run at once. Each works on copies, so that they write to no common cache line.
   void measure(std::size_t side) {
-    for_each_edge(side, [&](Part& part, RowNumber node, RowNumber, RowNumber) {
-      part.type.edges += side;
-      NodeSpan& span = part.type.spans[side];
+    std::vector<EdgesByType::Type> types(parts_.size());
+    for_each_edge(side, [&](std::size_t part, RowNumber node, RowNumber, RowNumber) {
+      EdgesByType::Type& type = types[part];
+      ++type.edges;
+      NodeSpan& span = type.spans[side];
       const RowNumber last = span.first + span.size - 1;
       if (node == last) return;
       const std::vector<std::string>& labels = nodes_.sets[nodes_.of_rows[node]];
       if (span.with_edges++ == 0) {
         span.first = node;
-        part.type.labels[side] = labels;
+        type.labels[side] = labels;
       } else if (nodes_.of_rows[node] != nodes_.of_rows[last]) {
-        std::erase_if(part.type.labels[side], [&](const std::string& each) {
+        std::erase_if(type.labels[side], [&](const std::string& each) {
           return std::ranges::count(labels, each) == 0;
         });
       }
       span.size = node - span.first + 1;
     });
+    for (std::size_t i = 0; i < parts_.size(); ++i) {
+      if (side == 0) parts_[i].type.edges = types[i].edges;
+      parts_[i].type.spans[side] = types[i].spans[side];
+      parts_[i].type.labels[side] = std::move(types[i].labels[side]);
+    }
   }
 
   void choose(std::uint64_t offsets_left) {
@@ -139,28 +152,37 @@ class TypeSplitter {
   }
 
   void fill(std::size_t side) {
-    for (Part& part : parts_) {
-      if (!part.arrays) continue;
-      auto* const arrays = &part.arrays->arrays[side * kArraysPerSide];
-      arrays[kOffsets].resize(std::size_t{part.type.spans[side].size} + 1);
-      for (const TopologyArray each : {kNodes, kEdges}) arrays[each].reserve(part.type.edges);
+    struct Lists {
+      std::array<env::LargeVector<std::uint32_t>, kArraysPerSide> arrays;
+      RowNumber first = 0;
+      TopologyFacts facts;
+    };
+    std::vector<Lists> all(parts_.size());
+    for (std::size_t i = 0; i < parts_.size(); ++i) {
+      if (!parts_[i].arrays) continue;
+      const EdgesByType::Type& type = parts_[i].type;
+      all[i].first = type.spans[side].first;
+      all[i].arrays[kOffsets].resize(std::size_t{type.spans[side].size} + 1);
+      for (const TopologyArray each : {kNodes, kEdges}) all[i].arrays[each].reserve(type.edges);
     }
-    for_each_edge(side, [side](Part& part, RowNumber node, RowNumber other, RowNumber edge) {
-      if (!part.arrays) return;
-      auto* const arrays = &part.arrays->arrays[side * kArraysPerSide];
-      const bool is_first = arrays[kOffsets][node - part.type.spans[side].first + 1]++ == 0;
+    for_each_edge(side, [&all](std::size_t part, RowNumber node, RowNumber other, RowNumber edge) {
+      auto& [arrays, first, facts] = all[part];
+      if (arrays[kOffsets].empty()) return;
+      const bool is_first = arrays[kOffsets][node - first + 1]++ == 0;
       if (!is_first && arrays[kNodes].back() == other) {
-        part.arrays->facts.has_parallel = true;
-      } else if (side == 0 && node == other) {
-        part.arrays->facts.loops.push_back(node);
+        facts.has_parallel = true;
+      } else if (node == other) {
+        facts.loops.push_back(node);
       }
       arrays[kNodes].push_back(other);
       arrays[kEdges].push_back(edge);
     });
-    for (Part& part : parts_) {
-      if (!part.arrays) continue;
-      auto& offsets = part.arrays->arrays[(side * kArraysPerSide) + kOffsets];
+    for (std::size_t i = 0; i < parts_.size(); ++i) {
+      if (!parts_[i].arrays) continue;
+      auto& offsets = all[i].arrays[kOffsets];
       std::partial_sum(offsets.begin(), offsets.end(), offsets.begin());
+      std::ranges::move(all[i].arrays, &parts_[i].arrays->arrays[side * kArraysPerSide]);
+      if (side == 0) parts_[i].arrays->facts = std::move(all[i].facts);  // both sides agree
     }
   }
 
@@ -178,14 +200,14 @@ std::uint64_t type_list_checksum(std::string_view list, const TopologyKey& key) 
 
 Result<std::string> EdgesByType::encode(const table::Image& image, const TopologyArrays& all,
                                         const TopologyKey& key, IndexStore& store,
-                                        const table::MayGoOn& may_go_on) {
+                                        const table::MayGoOn& may_go_on, const env::Crew& crew) {
   const schema::Schema& schema = image.schema();
   BRAID_ASSIGN(const auto nodes, names_of_rows(image, schema.node_types()[0].id, store, may_go_on));
   BRAID_ASSIGN(const auto edges, names_of_rows(image, schema.edge_types()[0].id, store, may_go_on));
   base::ByteWriter list;
   std::string files;
   if (!nodes.sets.empty() && !edges.sets.empty())
-    BRAID_TRY(TypeSplitter(all, nodes, edges).run(key, list, files, may_go_on));
+    BRAID_TRY(TypeSplitter(all, nodes, edges).run(key, list, files, may_go_on, crew));
   base::ByteWriter head;
   head.bytes(list.view());
   head.u64(type_list_checksum(list.view(), key));

@@ -6,6 +6,7 @@
 
 #include <map>
 
+#include "base/env/crew.h"
 #include "storage/index/fragment_topology.h"
 
 namespace braid::index {
@@ -27,7 +28,7 @@ class EdgesByType {
   /// `all`: the topology of the fragments of `image`. Leaves out small types if there are many.
   static Result<std::string> encode(const table::Image& image, const TopologyArrays& all,
                                     const TopologyKey& key, IndexStore& store,
-                                    const table::MayGoOn& may_go_on);
+                                    const table::MayGoOn& may_go_on, const env::Crew& crew);
   /// Verifies only the list of types. Null if that is missing or damaged.
   static std::shared_ptr<const EdgesByType> open(const columnar::arrow::Buffer& appendix,
                                                  const TopologyKey& key);

@@ -2,6 +2,7 @@
 #include "storage/index/entry_source.h"
 
 #include <algorithm>
+#include <atomic>
 #include <string>
 #include <utility>
 
@@ -9,6 +10,7 @@
 #include "storage/index/index_store.h"
 #include "storage/state/keys.h"
 #include "storage/state/range.h"
+#include "storage/table/label_counts.h"
 #include "storage/table/written_rows.h"
 
 namespace braid::index {
@@ -88,9 +90,19 @@ class UnflushedSource final : public SkippingSource {
 
  private:
   Result<std::optional<Match>> row_of(const StateEntries::Entry& entry) const {
+    Position position = entry.position;
+    if (is_in_cache_ && read_.type.is_schemaless) {
+      // The cache also has entries for kept keys, for which another source may return the row.
+      BRAID_ASSIGN(const auto stored,
+                   state::newest_at(read_.image.view(), entry.versions, window_.up_to));
+      if (!stored || stored->position <= window_.after) return std::optional<Match>();
+      position = stored->position;
+    }
     BRAID_ASSIGN(auto pointer, read_.image.find(read_.type.id, entry.id));
-    if (!pointer || pointer->stamp != entry.position) return std::optional<Match>();  // I8
-    return std::optional(Match{entry.id, *std::move(pointer)});
+    if (pointer && pointer->stamp == position)  // I8
+      return std::optional(Match{entry.id, *std::move(pointer)});
+    if (!read_.type.is_schemaless) return std::optional<Match>();
+    return read_.parts.kept_row(entry.key, entry.id, position, pointer);
   }
 
   // The state store keeps the entries of flushed rows until `cleanup`.
@@ -102,6 +114,7 @@ class UnflushedSource final : public SkippingSource {
           state::StateView cached,
           read_.store.unflushed().entries(read_.image, read_.type, read_.definition, window_));
       entries_.continue_in(std::move(cached));
+      is_in_cache_ = true;
     }
     return std::optional<Match>();
   }
@@ -141,6 +154,7 @@ class UnflushedSource final : public SkippingSource {
   const IndexRead& read_;
   const LogWindow window_;
   std::uint64_t outside_window_ = 0;
+  bool is_in_cache_ = false;
   StateEntries entries_;
   const StateEntries::Entry* entry_ = nullptr;
 };
@@ -174,7 +188,8 @@ class FragmentEntries final : public SkippingSource {
   /// Reads what the first advance() needs.
   Status prepare() {
     BRAID_TRY(open_rows());
-    return file_ ? read_block((read_.descending ? end_ - 1 : begin_) / kBlockEntries) : Unit{};
+    return file_ ? read_block((read_.descending ? end_ - 1 : begin_) / file_->block_entries())
+                 : Unit{};
   }
 
   Result<bool> advance() override {
@@ -188,9 +203,9 @@ class FragmentEntries final : public SkippingSource {
       key_ = id_;
       return true;
     }
-    BRAID_TRY(read_block(rank / kBlockEntries));
-    key_ = block_.key(rank % kBlockEntries);
-    ordinal_ = block_.ordinal(rank % kBlockEntries);
+    BRAID_TRY(read_block(rank / file_->block_entries()));
+    key_ = block_.key(rank % file_->block_entries());
+    ordinal_ = block_.ordinal(rank % file_->block_entries());
     return true;
   }
   std::string_view key() const override { return key_; }
@@ -238,8 +253,11 @@ class FragmentEntries final : public SkippingSource {
     BRAID_ASSIGN(const auto own_stamp, rows_->stamp(place));
     const Position stamp = own_stamp.value_or(pinned_.position);
     BRAID_ASSIGN(const bool is_replaced, read_.parts.is_replaced(id, stamp));
-    if (is_replaced) return std::optional<Match>();  // I8
-    return std::optional(Match{std::move(id), {stamp, table::FragmentPointer{rows_, place}}});
+    if (!is_replaced)  // I8
+      return std::optional(Match{std::move(id), {stamp, table::FragmentPointer{rows_, place}}});
+    if (!read_.type.is_schemaless) return std::optional<Match>();
+    BRAID_ASSIGN(const auto current, read_.image.find(read_.type.id, id));
+    return read_.parts.kept_row(key_, std::move(id), stamp, current);
   }
 
   // The ranks of a partial file (IndexStore::file()) depend on the range that it was built for.
@@ -339,6 +357,26 @@ Status open_unflushed(const IndexRead& read, const LogWindow& window, const KeyR
   return Unit{};
 }
 
+// The entries of a fragment without the label stand for no unflushed row with it either, because an
+// update that changes the labels keeps no key.
+Result<bool> may_have_label(const IndexRead& read, const table::PinnedFragment& pinned) {
+  if (read.label.empty()) return true;
+  BRAID_ASSIGN(const auto rows, read.image.open(pinned));
+  return rows->label_counts() == nullptr || rows->label_counts()->of(read.label).rows > 0;
+}
+
+Result<bool> has_live_row(const EntrySources& sources) {
+  for (const auto& source : sources) {
+    while (true) {
+      BRAID_ASSIGN(const bool has_entry, source->advance());
+      if (!has_entry) break;
+      BRAID_ASSIGN(const auto row, source->live_row());
+      if (row) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 Result<TableParts> TableParts::of(const table::Image& image, TableId table) {
@@ -362,6 +400,21 @@ Result<TableParts> TableParts::of(const table::Image& image, TableId table) {
   return parts;
 }
 
+Result<std::uint64_t> TableParts::take_counted(std::string_view label) {
+  std::atomic<std::uint64_t> total = 0;
+  BRAID_TRY(env::read_together(fragments_.size(), [&](std::size_t i) -> Status {
+    const table::PinnedFragment& pinned = *fragments_[i];
+    BRAID_ASSIGN(const auto rows, image_->open(pinned));
+    if (rows->label_counts() == nullptr) return Unit{};
+    const std::uint64_t count = rows->label_counts()->of(label).rows;
+    total += count - (pinned.deletes == nullptr ? 0 : count * pinned.deletes->rows / rows->rows());
+    fragments_[i] = nullptr;
+    return Unit{};
+  }));
+  std::erase(fragments_, nullptr);
+  return total.load();
+}
+
 Status TableParts::drop_unwritten_windows() {
   std::vector<LogWindow> written;
   for (const LogWindow& window : unflushed_) {
@@ -381,6 +434,29 @@ Result<bool> TableParts::is_replaced(std::string_view id, Position stamp) {
     BRAID_ASSIGN(const auto newest, state::newest_at(image_->view(), versions, window.up_to));
     if (newest && newest->position > std::max(stamp, window.after)) return true;
   }
+  return is_in_later_fragment(id, stamp);
+}
+
+Result<std::optional<Match>> TableParts::kept_row(
+    std::string_view key, std::string id, Position position,
+    const std::optional<table::RowPointer>& current) const {
+  const std::optional<Match> none;
+  if (!current || !std::holds_alternative<table::RowPlace>(current->place)) return none;
+  BRAID_ASSIGN(const table::StoredRow stored, image_->read(table_, *current));
+  if (!table::has_schemaless_key(stored.row, key)) return none;
+  for (const LogWindow& window : unflushed_) {
+    if (window.up_to <= position) continue;
+    std::string versions = state::index_key({table_, window.branch, 0, std::string(key), id, {}});
+    versions.resize(versions.size() - state::kVersionSuffixBytes);
+    BRAID_ASSIGN(const auto newest, state::newest_at(image_->view(), versions, window.up_to));
+    if (newest && newest->position > std::max(position, window.after)) return none;
+  }
+  // A fragment has entries for all keys of its rows.
+  BRAID_ASSIGN(const bool has_later, is_in_later_fragment(id, position));
+  return has_later ? none : std::optional(Match{std::move(id), *current});
+}
+
+Result<bool> TableParts::is_in_later_fragment(std::string_view id, Position stamp) const {
   // A fold is older than all other parts, and has each row once (T15).
   for (const table::PinnedFragment* const pinned : unfolded_) {
     if (pinned->position <= stamp || !pinned->pin->may_have(id)) continue;
@@ -398,16 +474,18 @@ Result<EntrySources> open_sources(IndexRead& read, const KeyRange& range, bool r
   std::shared_ptr<const IndexStore::TableFiles> stored;
   std::optional<std::uint64_t> hash;
   if (read.definition.has_files() && fragments.size() > kSearchedFragmentsMax) {
-    BRAID_ASSIGN(stored, read.store.stored(fragments, read.definition.id));
+    const auto is_wanted = [&read](const auto& pinned) { return may_have_label(read, pinned); };
+    BRAID_ASSIGN(stored, read.store.stored(fragments, read.definition.id, read.label, is_wanted));
     if (read.is_exact && range.begin.size() < table::kIndexKeyBytesMax)
       hash = IndexSummary::hash_of(range.begin);
   }
-  EntrySources sources(fragments.size());
-  BRAID_TRY(env::read_together(fragments.size(), [&](std::size_t i) -> Status {
-    if (stored != nullptr && stored->files[i] &&
-        !stored->files[i]->may_have(range.begin, range.end, hash))
+  EntrySources sources(stored != nullptr ? stored->files.size() : fragments.size());
+  BRAID_TRY(env::read_together(sources.size(), [&](std::size_t i) -> Status {
+    const IndexStore::TableFiles::File* const known = stored ? &stored->files[i] : nullptr;
+    if (known != nullptr && known->file && !known->file->may_have(range.begin, range.end, hash))
       return Unit{};
-    auto source = std::make_unique<FragmentEntries>(read, *fragments[i]);
+    auto source =
+        std::make_unique<FragmentEntries>(read, *fragments[known != nullptr ? known->fragment : i]);
     BRAID_TRY(source->seek(range));
     if (source->is_empty()) return Unit{};
     if (reads_all) BRAID_TRY(source->prepare());
@@ -418,6 +496,28 @@ Result<EntrySources> open_sources(IndexRead& read, const KeyRange& range, bool r
   for (const LogWindow& window : read.parts.unflushed())
     BRAID_TRY(open_unflushed(read, window, range, sources));
   return sources;
+}
+
+Result<bool> has_live_entry(IndexRead& read, const KeyRange& range) {
+  const std::vector<const table::PinnedFragment*>& fragments = read.parts.fragments();
+  EntrySources sources(fragments.size());
+  std::atomic<bool> has_entries = false;
+  BRAID_TRY(env::read_together(fragments.size(), [&](std::size_t i) -> Status {
+    if (has_entries) return Unit{};
+    BRAID_ASSIGN(const bool is_wanted, may_have_label(read, *fragments[i]));
+    if (!is_wanted) return Unit{};
+    auto source = std::make_unique<FragmentEntries>(read, *fragments[i]);
+    BRAID_TRY(source->seek(range));
+    if (source->is_empty()) return Unit{};
+    has_entries = true;
+    sources[i] = std::move(source);
+    return Unit{};
+  }));
+  std::erase(sources, nullptr);
+  BRAID_ASSIGN(const bool is_found, has_live_row(sources));
+  if (is_found) return true;
+  BRAID_ASSIGN(sources, open_sources(read, range));
+  return has_live_row(sources);
 }
 
 }  // namespace braid::index

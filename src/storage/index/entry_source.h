@@ -3,8 +3,9 @@
 // for the unflushed rows of each branch in the snapshot's lineage.
 //
 // Invariants
-//   I8  Entries are never updated. An entry counts only if it points at the version of its row
-//       that the snapshot shows, so each row is returned once.
+//   I8  Entries are never updated. An entry counts only if the version of its row that the snapshot
+//       shows has its key, and no later entry has both, so each row is returned once. Only an
+//       unflushed schemaless row can have a key without an entry of its own (table/kept_keys.h).
 // Threads: one.
 #pragma once
 
@@ -28,13 +29,20 @@ class TableParts {
 
   /// Owned by the image.
   const std::vector<const table::PinnedFragment*>& fragments() const { return fragments_; }
+  /// Takes the fragments out whose footers count their labels, and returns how many of their rows
+  /// have this one, by an estimate of the deleted ones.
+  Result<std::uint64_t> take_counted(std::string_view label);
   const std::vector<LogWindow>& unflushed() const { return unflushed_; }
   /// Whether a row of a fragment has been updated or removed in the log or in another fragment.
   Result<bool> is_replaced(std::string_view id, Position stamp);
+  /// For a schemaless entry at `position` whose row has been replaced: the row, if it still counts.
+  Result<std::optional<Match>> kept_row(std::string_view key, std::string id, Position position,
+                                        const std::optional<table::RowPointer>& current) const;
 
  private:
   TableParts(const table::Image& image, TableId table) : image_(&image), table_(table) {}
   Status drop_unwritten_windows();
+  Result<bool> is_in_later_fragment(std::string_view id, Position stamp) const;
 
   const table::Image* image_;
   TableId table_;
@@ -55,6 +63,8 @@ struct IndexRead {
   bool descending = false;
   /// Whether each range has only the key that it begins with.
   bool is_exact = false;
+  /// Lookup::label.
+  std::string label = {};
 };
 
 class EntrySource {
@@ -77,5 +87,7 @@ using EntrySources = std::vector<std::unique_ptr<EntrySource>>;
 /// `range`: of stored keys. Fragments without entries in it have no source. If the caller
 /// `reads_all` sources, their first rows are downloaded together.
 Result<EntrySources> open_sources(IndexRead& read, const KeyRange& range, bool reads_all = false);
+/// Whether a live row has a key in the range. It opens no more index files than it needs.
+Result<bool> has_live_entry(IndexRead& read, const KeyRange& range);
 
 }  // namespace braid::index

@@ -11,138 +11,152 @@
 #include <utility>
 #include <vector>
 
-#include "base/util/text_order.h"
 #include "base/value/document.h"
+#include "storage/index/key_group.h"
 #include "storage/index/row_shapes.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/fragment_members.h"
 #include "storage/table/sort_key.h"
-#include "storage/table/text_index.h"
 
 namespace braid::index {
 namespace {
 
-// The entries whose keys have one head. Sorting each group alone takes less memory and time.
-class KeyGroup {
- public:
-  void add(std::string_view tail, std::uint32_t ordinal) {
-    // Two very long names of one row can be equal after truncation.
-    if (!ordinals_.empty() && ordinals_.back() == ordinal) return;
-    tails_.append(tail);
-    offsets_.push_back(tails_.size());
-    ordinals_.push_back(ordinal);
-  }
-
-  void write(const std::string& head, IndexFileWriter& writer) const {
-    std::string key = head;
-    const std::vector<std::size_t> order = sorted();
-    for (std::size_t i = 0; i < order.size(); ++i) {
-      constexpr std::size_t kAhead = 8;
-      if (i + (2 * kAhead) < order.size()) {
-        __builtin_prefetch(&offsets_[order[i + (2 * kAhead)]]);
-        __builtin_prefetch(&ordinals_[order[i + kAhead]]);
-        __builtin_prefetch(&tails_[offsets_[order[i + kAhead]]]);
-      }
-      const std::size_t at = order[i];
-      key.replace(head.size(), std::string::npos, tail_at(at));
-      writer.append(key, ordinals_[at]);
-    }
-  }
-
- private:
-  std::string_view tail_at(std::size_t at) const {
-    return {tails_.data() + offsets_[at], offsets_[at + 1] - offsets_[at]};
-  }
-
-  /// If there are few distinct tails, only those are sorted.
-  std::vector<std::size_t> sorted() const {
-    const std::size_t distinct_max = std::min<std::size_t>(ordinals_.size() / 8, 4'096);
-    table::TextIndex index(distinct_max + 1);
-    std::vector<std::vector<std::uint32_t>> equal;
-    for (std::uint32_t at = 0; at < ordinals_.size(); ++at) {
-      const std::uint32_t number = index.find_or_add(
-          table::TextIndex::hash_of(tail_at(at)), static_cast<std::uint32_t>(equal.size()),
-          [&](std::uint32_t other) { return tail_at(equal[other].front()) == tail_at(at); });
-      if (number == distinct_max)
-        return base::order_of_texts(ordinals_.size(), [this](std::size_t i) { return tail_at(i); });
-      if (number == equal.size()) equal.emplace_back();
-      equal[number].push_back(at);
-    }
-    std::ranges::sort(equal, {}, [this](const auto& entries) { return tail_at(entries.front()); });
-    std::vector<std::size_t> order;
-    order.reserve(ordinals_.size());
-    for (const auto& entries : equal) order.insert(order.end(), entries.begin(), entries.end());
-    return order;
-  }
-
-  std::string tails_;
-  std::vector<std::size_t> offsets_ = {0};
-  std::vector<std::uint32_t> ordinals_;
-};
-
+using columnar::DocumentView;
 using KeyGroups = std::map<std::string, KeyGroup, std::less<>>;
 
-// Adds the keys that table::for_each_key() gives a schemaless row, without decoding its document.
+void write_groups(KeyGroups groups, IndexFileWriter& writer) {
+  for (auto group = groups.begin(); group != groups.end(); group = groups.erase(group)) {
+    std::move(group->second).write(group->first, writer);
+    writer.end_group();
+  }
+}
+
+// Collects the keys that table::for_each_key() gives schemaless rows, without decoding them.
 class SchemalessKeys {
  public:
-  SchemalessKeys(const table::Fragment& rows, KeyGroups& groups) : rows_(rows), groups_(groups) {}
+  explicit SchemalessKeys(const table::Fragment& rows) : rows_(rows) {}
 
-  Status add(table::FragmentPlace place, std::uint32_t ordinal) {
-    BRAID_ASSIGN(const Value labels, rows_.value(place, schema::kLabelsProperty));
-    const auto* const list = labels.as<Value::List>();
-    std::size_t at = 0;
-    for (const Value& label : list != nullptr ? std::span(*list) : std::span(&labels, 1)) {
-      if (const auto* const name = label.as<std::string>())
-        group_of(*name, at++, labels_, table::label_key).second.add({}, ordinal);
+  Status write(IndexFileWriter& writer) && {
+    for (std::size_t batch = 0; batch < rows_.batch_count(); ++batch) {
+      BRAID_ASSIGN(const std::size_t count, rows_.batch_rows(batch));
+      BRAID_TRY(
+          rows_.for_each_label_run(batch, std::bind_front(&SchemalessKeys::add_labels, this)));
+      BRAID_TRY(add_properties(batch, count));
+      first_ += static_cast<std::uint32_t>(count);
     }
-    BRAID_ASSIGN(const std::string_view document,
-                 rows_.bytes_at(place, schema::kPropertiesProperty, scratch_));
-    if (document.empty()) return Unit{};
-    at = 0;
-    Status status = Unit{};
-    BRAID_TRY(columnar::for_each_member(document, [&](std::string_view name,
-                                                      std::string_view value) {
-      if (Status made = make_key(value); !made) status = std::move(made);
-      auto& [head, group] = group_of(name, at++, properties_, table::property_key_prefix);
-      group.add(std::string_view(key_).substr(0, table::kIndexKeyBytesMax - head.size()), ordinal);
-    }));
-    return status;
-  }
-
- private:
-  /// The names of the previous row with their groups. The next row mostly has the same.
-  using Names = std::vector<std::pair<std::string, KeyGroups::pointer>>;
-
-  KeyGroups::reference group_of(std::string_view name, std::size_t at, Names& names,
-                                std::string (&head_of)(std::string_view)) {
-    if (at == names.size()) names.emplace_back();
-    if (names[at].second == nullptr || names[at].first != name) {
-      names[at] = {std::string(name),
-                   &*groups_.try_emplace(head_of(name).substr(0, table::kIndexKeyBytesMax)).first};
-    }
-    return *names[at].second;
-  }
-
-  Status make_key(std::string_view encoded) {
-    key_.clear();
-    const columnar::DocumentView view = columnar::view_document(encoded);
-    if (view.kind == columnar::DocumentView::Kind::kString) {
-      table::append_text_key(key_, view.bytes.substr(0, table::kIndexKeyBytesMax));
-    } else if (view.kind == columnar::DocumentView::Kind::kInteger) {
-      table::append_sort_key(key_, view.integer);
-    } else if (view.kind == columnar::DocumentView::Kind::kFloat) {
-      table::append_sort_key(key_, Value(view.real), table::kIndexKeyBytesMax);
-    } else {
-      BRAID_ASSIGN(const Value value, columnar::decode_document(encoded));
-      table::append_sort_key(key_, value, table::kIndexKeyBytesMax);
+    write_groups(std::move(properties_), writer);
+    for (const auto& [key, runs] : labels_) {  // they sort behind all properties
+      writer.append(key, runs.front().first);
+      for (const auto& [first, end] : runs) {
+        for (std::uint32_t row = std::max(first, runs.front().first + 1); row < end; ++row)
+          writer.repeat_key(row);
+      }
+      writer.end_group();
     }
     return Unit{};
   }
 
+ private:
+  Status add_labels(std::size_t first, std::size_t end, std::span<const std::string_view> labels) {
+    const std::pair run(first_ + static_cast<std::uint32_t>(first),
+                        first_ + static_cast<std::uint32_t>(end));
+    for (const std::string_view label : labels) {
+      auto& runs = labels_[table::label_key(label).substr(0, table::kIndexKeyBytesMax)];
+      // Two very long labels of one row can be equal after truncation.
+      if (runs.empty() || runs.back().second < run.first) runs.push_back(run);
+      runs.back().second = run.second;
+    }
+    return Unit{};
+  }
+
+  Status add_properties(std::size_t batch, std::size_t count) {
+    BRAID_ASSIGN(const auto columns, rows_.all_members(batch, columnar::packed::MemberKind::kBool));
+    if (columns) {
+      for (const table::MemberArray& column : *columns) BRAID_TRY(add_column(column));
+      return Unit{};
+    }
+    std::string scratch;
+    for (std::size_t row = 0; row < count; ++row) {
+      BRAID_ASSIGN(const std::string_view document,
+                   rows_.bytes_at({batch, row}, schema::kPropertiesProperty, scratch));
+      if (!document.empty()) BRAID_TRY(add_document(document, row));
+    }
+    return Unit{};
+  }
+
+  Status add_column(const table::MemberArray& column) {
+    using columnar::packed::MemberKind;
+    Status status = Unit{};
+    const auto add_each = [&](const auto& add) {
+      column.rows->for_each([&](std::size_t row, std::size_t position) {
+        if (status) status = add(row, position);
+      });
+      return status;
+    };
+    const columnar::arrow::Array& values = *column.values;
+    if (column.kind == MemberKind::kRest)
+      return add_each([&](auto row, auto at) { return add_document(values.bytes(at), row); });
+    KeyGroups::reference group = group_of(column.name);
+    if (column.kind < MemberKind::kString) {
+      const std::span<const std::int64_t> bits = values.values<std::int64_t>();
+      return add_each([&](auto row, auto at) {
+        return add_value(group, columnar::packed::view_of_bits(column.kind, bits[at]), row);
+      });
+    }
+    return add_each([&](auto row, auto at) {
+      const DocumentView text{.kind = DocumentView::Kind::kString, .bytes = values.bytes(at)};
+      return add_value(
+          group, column.kind == MemberKind::kString ? text : columnar::view_document(text.bytes),
+          row);
+    });
+  }
+
+  Status add_document(std::string_view document, std::size_t row) {
+    std::size_t at = 0;
+    Status status = Unit{};
+    BRAID_TRY(columnar::for_each_member(document, [&](std::string_view name, auto value) {
+      if (at == recent_.size()) recent_.emplace_back();
+      if (recent_[at].second == nullptr || recent_[at].first != name)
+        recent_[at] = {std::string(name), &group_of(name)};
+      if (status) status = add_value(*recent_[at].second, columnar::view_document(value), row);
+      ++at;
+    }));
+    return status;
+  }
+
+  KeyGroups::reference group_of(std::string_view name) {
+    return *properties_
+                .try_emplace(table::property_key_prefix(name).substr(0, table::kIndexKeyBytesMax))
+                .first;
+  }
+
+  Status add_value(KeyGroups::reference group, const DocumentView& value, std::size_t row) {
+    constexpr std::size_t kIntegerKeyBytesMax = 16;
+    const std::size_t room = table::kIndexKeyBytesMax - group.first.size();
+    const std::uint32_t ordinal = first_ + static_cast<std::uint32_t>(row);
+    if (value.kind == DocumentView::Kind::kInteger && room >= kIntegerKeyBytesMax) {
+      group.second.add_integer(value.integer, ordinal);
+      return Unit{};
+    }
+    key_.clear();
+    if (value.kind == DocumentView::Kind::kString) {
+      table::append_text_key(key_, value.bytes.substr(0, table::kIndexKeyBytesMax));
+    } else {
+      BRAID_ASSIGN(const Value decoded, columnar::decode_view(value));
+      table::append_sort_key(key_, decoded, table::kIndexKeyBytesMax);
+    }
+    group.second.add(std::string_view(key_).substr(0, room), ordinal);
+    return Unit{};
+  }
+
   const table::Fragment& rows_;
-  KeyGroups& groups_;
-  Names labels_;
-  Names properties_;
-  std::string scratch_;
+  /// The ordinal of the first row of the batch.
+  std::uint32_t first_ = 0;
+  KeyGroups properties_;
+  /// The names of the previous document with their groups. The next one mostly has the same.
+  std::vector<std::pair<std::string, KeyGroups::pointer>> recent_;
+  /// By key, ascending ranges of rows.
+  std::map<std::string, std::vector<std::pair<std::uint32_t, std::uint32_t>>> labels_;
   std::string key_;
 };
 
@@ -157,17 +171,12 @@ Result<KeyGroups> collect_keys(const FragmentIndex& target, const KeyRange& rang
     if (group == groups.end()) group = groups.try_emplace(std::string(head)).first;
     group->second.add(tail, ordinal);
   };
-  SchemalessKeys schemaless(target.rows, groups);
   std::vector<Value> values(target.type.properties.size());
   for (std::size_t batch = 0; batch < target.rows.batch_count(); ++batch) {
     BRAID_ASSIGN(const std::size_t rows, target.rows.batch_rows(batch));
     for (std::size_t row = 0; row < rows; ++row, ++ordinal) {
       BRAID_ASSIGN(const bool is_removed, target.rows.is_removed({batch, row}));
       if (is_removed) continue;
-      if (target.type.is_schemaless && !is_partial) {
-        BRAID_TRY(schemaless.add({batch, row}, ordinal));
-        continue;
-      }
       for (const std::size_t property : target.definition.properties) {
         BRAID_ASSIGN(values[property], target.rows.value({batch, row}, property));
       }
@@ -181,11 +190,12 @@ Result<KeyGroups> collect_keys(const FragmentIndex& target, const KeyRange& rang
 
 Result<IndexFile> build_index(const FragmentIndex& target, const KeyRange& range) {
   if (&target.definition == &shape_index()) return build_shape_index(target);
-  BRAID_ASSIGN(KeyGroups groups, collect_keys(target, range));
-  IndexFileWriter writer(target.identity());
-  for (auto group = groups.begin(); group != groups.end(); group = groups.erase(group)) {
-    group->second.write(group->first, writer);
-    writer.end_group();
+  IndexFileWriter writer(target.identity(), target.form());
+  if (target.type.is_schemaless && range == KeyRange()) {
+    BRAID_TRY(SchemalessKeys(target.rows).write(writer));
+  } else {
+    BRAID_ASSIGN(KeyGroups groups, collect_keys(target, range));
+    write_groups(std::move(groups), writer);
   }
   const auto bytes = std::make_shared<const std::string>(std::move(writer).finish());
   return IndexFile::open(*bytes, bytes, target.identity());

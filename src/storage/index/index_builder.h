@@ -19,6 +19,8 @@ struct FragmentIndex {
   const table::IndexDefinition& definition;
 
   IndexIdentity identity() const { return {pin.digest, pin.summary.rows, definition.id}; }
+  /// A release that cannot read the fragment need not read its indexes either.
+  IndexForm form() const { return rows.is_shredded() ? IndexForm::kCompact : IndexForm::kPlain; }
 };
 
 /// The entries within `range`, in memory. Errors: those of reading the fragment.

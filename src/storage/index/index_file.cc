@@ -8,6 +8,7 @@ namespace braid::index {
 namespace {
 
 constexpr std::string_view kIndexMagic = "BRAIDIX1";
+constexpr std::string_view kCompactIndexMagic = "BRAIDIX2";
 constexpr std::size_t kIdentityBytes = 56;
 constexpr std::size_t kIndexHeaderBytes = 80;
 constexpr std::size_t kWordBytes = 8;
@@ -20,9 +21,9 @@ std::uint64_t checksum_of(std::string_view bytes, std::uint64_t seed = 0) {
   return base::xxh3_128(bytes, seed).low;
 }
 
-std::string encode_identity(const IndexIdentity& identity) {
+std::string encode_identity(const IndexIdentity& identity, IndexForm form) {
   base::ByteWriter writer;
-  writer.raw(kIndexMagic);
+  writer.raw(form == IndexForm::kPlain ? kIndexMagic : kCompactIndexMagic);
   writer.array(identity.fragment);
   writer.u64(identity.rows);
   writer.u64(identity.index);
@@ -43,35 +44,46 @@ Error damaged_block(std::uint64_t number) {
 
 }  // namespace
 
-IndexFileWriter::IndexFileWriter(const IndexIdentity& identity)
-    : out_(index_header(encode_identity(identity), 0, 0)),
-      seed_(checksum_of(encode_identity(identity))),
+IndexFileWriter::IndexFileWriter(const IndexIdentity& identity, IndexForm form)
+    : block_entries_(block_entries_of(form)),
+      coder_(form),
+      out_(index_header(encode_identity(identity, form), 0, 0)),
+      seed_(checksum_of(encode_identity(identity, form))),
       block_begin_(kIndexHeaderBytes) {
   offsets_.u64(block_begin_);
 }
 
 void IndexFileWriter::append(std::string_view key, std::uint32_t ordinal) {
   const auto shared =
-      entries_ % kBlockEntries == 0
-          ? std::size_t{0}
-          : static_cast<std::size_t>(std::ranges::mismatch(key, previous_).in1 - key.begin());
-  summary_.add(key);
-  out_.varint(shared);
-  out_.bytes(key.substr(shared));
-  out_.varint(ordinal);
-  previous_ = key;
-  if (++entries_ % kBlockEntries == 0) end_block();
+      static_cast<std::size_t>(std::ranges::mismatch(key, previous_).in1 - key.begin());
+  const bool is_repeated = entries_ > 0 && shared == key.size() && shared == previous_.size();
+  previous_.resize(key.size());
+  key.copy(previous_.data() + shared, key.size(), shared);
+  add_entry(shared, ordinal, is_repeated);
+}
+
+void IndexFileWriter::repeat_key(std::uint32_t ordinal) {
+  add_entry(previous_.size(), ordinal, true);
+}
+
+void IndexFileWriter::add_entry(std::size_t shared, std::uint32_t ordinal, bool is_repeated) {
+  const std::uint64_t last_of_block = block_entries_ - 1;  // a power of two, less one
+  if ((entries_ & last_of_block) == 0) shared = 0;
+  summary_.add(previous_, is_repeated);
+  coder_.append({shared, std::string_view(previous_).substr(shared), ordinal}, out_);
+  if ((++entries_ & last_of_block) == 0) end_block();
 }
 
 void IndexFileWriter::end_block() {
-  const std::uint64_t number = (entries_ - 1) / kBlockEntries;
+  const std::uint64_t number = (entries_ - 1) / block_entries_;
+  coder_.end_block(out_);
   out_.u64(checksum_of(std::string_view(out_.view()).substr(block_begin_), seed_ + number));
   block_begin_ = out_.size();
   offsets_.u64(block_begin_);
 }
 
 std::string IndexFileWriter::finish() && {
-  if (entries_ % kBlockEntries != 0) end_block();
+  if (entries_ % block_entries_ != 0) end_block();
   summary_.finish(previous_, seed_, out_);
   out_.raw(offsets_.view());
   std::string bytes = std::move(out_).take();
@@ -85,12 +97,13 @@ Result<IndexFile> IndexFile::open(std::string_view bytes, std::shared_ptr<const 
   BRAID_TRY(env::load_range(partial, bytes.substr(0, kIndexHeaderBytes)));
   base::ByteReader reader(bytes);
   IndexFile file;
+  if (bytes.starts_with(kCompactIndexMagic)) file.form_ = IndexForm::kCompact;
   file.seed_ = checksum_of(reader.raw(kIdentityBytes));
   file.entries_ = reader.u64();
-  const bool is_valid =
-      bytes.starts_with(index_header(encode_identity(identity), file.entries_, bytes.size())) &&
-      file.entries_ <= bytes.size() &&
-      (file.blocks() + 1) * kWordBytes <= bytes.size() - kIndexHeaderBytes;
+  const bool is_valid = bytes.starts_with(index_header(encode_identity(identity, file.form_),
+                                                       file.entries_, bytes.size())) &&
+                        file.entries_ / file.block_entries() <= bytes.size() &&
+                        (file.blocks() + 1) * kWordBytes <= bytes.size() - kIndexHeaderBytes;
   if (!is_valid)
     return Error(ErrorCode::corrupt, "an index file is damaged or belongs to another data file");
   file.owner_ = std::move(owner);
@@ -155,19 +168,18 @@ Status IndexFile::read(std::uint64_t number, IndexBlock& block) const {
   BRAID_ASSIGN(const std::string_view encoded, checked_block(number));
   block.keys_.clear();
   block.keys_.reserve(2 * encoded.size());
-  block.entries_.resize(std::min(kBlockEntries, entries_ - number * kBlockEntries));
-  base::ByteReader reader(encoded);
+  block.entries_.resize(std::min(block_entries(), entries_ - number * block_entries()));
+  EntryReader reader(form_, encoded);
   IndexBlock::Entry previous;
   for (IndexBlock::Entry& entry : block.entries_) {
-    const std::uint64_t shared = reader.varint();
-    const std::string_view rest = reader.bytes();
-    const std::uint64_t ordinal = reader.varint();
-    if (reader.failed() || shared > previous.size || ordinal >= rows_) return damaged_block(number);
-    entry = {block.keys_.size(), shared + rest.size(), static_cast<std::uint32_t>(ordinal)};
-    block.keys_.append(block.keys_, previous.offset, shared).append(rest);
+    const auto& [shared, rest, ordinal] = reader.next();
+    if (reader.failed() || ordinal >= rows_) return damaged_block(number);
+    entry = {rest.empty() ? previous.offset : block.keys_.size(), shared + rest.size(),
+             static_cast<std::uint32_t>(ordinal)};
+    if (!rest.empty()) block.keys_.append(block.keys_, previous.offset, shared).append(rest);
     previous = entry;
   }
-  return reader.finish("a block of an index file");
+  return reader.is_at_end() ? Status(Unit{}) : damaged_block(number);
 }
 
 Result<std::uint64_t> IndexFile::rank(std::string_view key, std::uint64_t from) const {
@@ -176,12 +188,10 @@ Result<std::uint64_t> IndexFile::rank(std::string_view key, std::uint64_t from) 
   const auto [least, most] =
       summary_ == nullptr ? IndexSummary::Ranks{0, entries_} : summary_->ranks_of(key);
   if (std::max(from, least) >= most) return std::max(from, least);
-  std::uint64_t low = std::max(from, least) / kBlockEntries;
-  std::uint64_t high = std::min(blocks(), most / kBlockEntries + 1);
-  const auto is_below = [key](std::string_view block) {
-    base::ByteReader reader(block);
-    reader.varint();  // the first key shares nothing
-    return reader.bytes() < key;
+  std::uint64_t low = std::max(from, least) / block_entries();
+  std::uint64_t high = std::min(blocks(), most / block_entries() + 1);
+  const auto is_below = [&](std::string_view block) {
+    return EntryReader(form_, block).next().rest < key;  // the first key shares nothing
   };
   for (bool is_near = from != 0 && from >= least; high - low > 1; is_near = false) {
     const std::uint64_t middle = low + (is_near ? 1 : (high - low) / 2);
@@ -190,13 +200,11 @@ Result<std::uint64_t> IndexFile::rank(std::string_view key, std::uint64_t from) 
   }
   // I6: the result rests only on the block in which the search ends, and on the next one.
   BRAID_ASSIGN(const std::string_view encoded, checked_block(low));
-  base::ByteReader reader(encoded);
-  const std::uint64_t end = std::min(entries_, (low + 1) * kBlockEntries);
+  EntryReader reader(form_, encoded);
+  const std::uint64_t end = std::min(entries_, (low + 1) * block_entries());
   std::size_t matched = 0;  // the bytes that the previous key has in common with `key`
-  for (std::uint64_t at = low * kBlockEntries; at < end; ++at) {
-    const std::uint64_t shared = reader.varint();
-    const std::string_view rest = reader.bytes();
-    reader.varint();
+  for (std::uint64_t at = low * block_entries(); at < end; ++at) {
+    const auto& [shared, rest, ordinal] = reader.next();
     if (reader.failed()) return damaged_block(low);
     if (shared > matched) continue;
     const std::string_view wanted = key.substr(shared);

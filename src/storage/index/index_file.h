@@ -19,12 +19,10 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "braid/result.h"
+#include "storage/index/index_entries.h"
 #include "storage/index/index_summary.h"
 
 namespace braid::index {
-
-/// Every block but the last has exactly this many entries.
-inline constexpr std::uint64_t kBlockEntries = 32;
 
 /// What a file belongs to.
 struct IndexIdentity {
@@ -35,16 +33,22 @@ struct IndexIdentity {
 
 class IndexFileWriter {
  public:
-  explicit IndexFileWriter(const IndexIdentity& identity);
+  explicit IndexFileWriter(const IndexIdentity& identity, IndexForm form = IndexForm::kPlain);
   /// Requires: entries ascend by key, then by ordinal.
   void append(std::string_view key, std::uint32_t ordinal);
+  /// The same with the key of the previous entry.
+  void repeat_key(std::uint32_t ordinal);
   /// Follows the entries of one property or label.
   void end_group() { summary_.end_group(previous_); }
   std::string finish() &&;
 
  private:
+  /// `previous_` is the key, and has `shared` bytes in common with the one before it.
+  void add_entry(std::size_t shared, std::uint32_t ordinal, bool is_repeated);
   void end_block();
 
+  const std::uint64_t block_entries_;
+  EntryWriter coder_;
   base::ByteWriter out_;
   base::ByteWriter offsets_;
   std::uint64_t seed_ = 0;
@@ -84,6 +88,8 @@ class IndexFile {
 
   std::string_view bytes() const { return bytes_; }
   std::uint64_t entries() const { return entries_; }
+  /// Every block but the last has exactly this many entries.
+  std::uint64_t block_entries() const { return block_entries_of(form_); }
   bool is_partial() const { return partial_ != nullptr; }
   /// The number of entries whose key is below `key`. The search starts near the entry `from`, if
   /// that is not 0. Requires: all entries before `from` are below `key`.
@@ -92,14 +98,14 @@ class IndexFile {
   /// of interest, `hash` is its IndexSummary::hash_of().
   bool may_have(std::string_view begin, std::string_view end,
                 std::optional<std::uint64_t> hash) const;
-  /// Requires: number * kBlockEntries < entries().
+  /// Requires: number * block_entries() < entries().
   Status read(std::uint64_t number, IndexBlock& block) const;
   /// Reads every block.
   Status check() const;
 
  private:
   IndexFile() = default;
-  std::uint64_t blocks() const { return (entries_ + kBlockEntries - 1) / kBlockEntries; }
+  std::uint64_t blocks() const { return (entries_ + block_entries() - 1) / block_entries(); }
   Result<std::string_view> checked_block(std::uint64_t number) const;
   /// Unverified, but within the file. Requires: it is loaded.
   std::size_t offset_of(std::uint64_t block) const;
@@ -108,6 +114,7 @@ class IndexFile {
 
   std::shared_ptr<const void> owner_;
   std::string_view bytes_;
+  IndexForm form_ = IndexForm::kPlain;
   std::size_t offsets_begin_ = 0;
   std::uint64_t seed_ = 0;
   std::uint64_t entries_ = 0;

@@ -14,6 +14,8 @@ namespace {
 constexpr int kPartialBuildsMax = 4;
 // Branches and past commits have other fragments.
 constexpr std::size_t kVersionsOfTableMax = 16;
+// Queries may name any number of labels.
+constexpr std::size_t kTableFilesMax = 4096;
 
 }  // namespace
 
@@ -62,10 +64,12 @@ Result<std::optional<IndexFile>> IndexStore::stored(const table::Pin& pin, std::
 }
 
 Result<std::shared_ptr<const IndexStore::TableFiles>> IndexStore::stored(
-    std::span<const table::PinnedFragment* const> fragments, std::uint64_t index) {
-  const std::pair key(fragments.front()->pin->table, index);
+    std::span<const table::PinnedFragment* const> fragments, std::uint64_t index,
+    const std::string& label, const IsWanted& is_wanted) {
+  const std::tuple key(fragments.front()->pin->table, index, label);
   {
     const env::Lock lock(mutex_);
+    if (tables_.size() > kTableFilesMax) tables_.clear();
     for (const auto& known : tables_[key]) {
       if (std::ranges::equal(known->pins, fragments, {}, {}, &table::PinnedFragment::pin))
         return known;
@@ -75,9 +79,13 @@ Result<std::shared_ptr<const IndexStore::TableFiles>> IndexStore::stored(
   for (const table::PinnedFragment* const pinned : fragments) opened->pins.push_back(pinned->pin);
   opened->files.resize(fragments.size());
   BRAID_TRY(env::read_together(fragments.size(), [&](std::size_t i) -> Status {
-    BRAID_ASSIGN(opened->files[i], stored(*opened->pins[i], index));
+    BRAID_ASSIGN(const bool is_kept, is_wanted(*fragments[i]));
+    opened->files[i].fragment = is_kept ? i : SIZE_MAX;
+    if (!is_kept) return Unit{};
+    BRAID_ASSIGN(opened->files[i].file, stored(*opened->pins[i], index));
     return Unit{};
   }));
+  std::erase_if(opened->files, [](const auto& each) { return each.fragment == SIZE_MAX; });
   const env::Lock lock(mutex_);
   auto& versions = tables_[key];
   versions.insert(versions.begin(), opened);
@@ -166,8 +174,8 @@ Status compare_with_rows(const IndexFile& file, const FragmentIndex& target) {
   std::string last_key;
   std::uint32_t ordinal = 0;
   for (std::uint64_t i = 0; i < file.entries(); ++i) {
-    const std::size_t at = i % kBlockEntries;
-    if (at == 0) BRAID_TRY(file.read(i / kBlockEntries, block));
+    const std::size_t at = i % file.block_entries();
+    if (at == 0) BRAID_TRY(file.read(i / file.block_entries(), block));
     if (std::pair(block.key(at), block.ordinal(at)) <
         std::pair(std::string_view(last_key), ordinal))
       return differs;

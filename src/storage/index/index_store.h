@@ -63,12 +63,19 @@ class IndexStore {
   /// The stored() files of many fragments of one table, in their order. They are kept together, so
   /// that a lookup need not search for each.
   struct TableFiles {
+    struct File {
+      /// A position in `pins`.
+      std::size_t fragment = 0;
+      std::optional<IndexFile> file;
+    };
     std::vector<std::shared_ptr<const table::Pin>> pins;
-    std::vector<std::optional<IndexFile>> files;
+    std::vector<File> files;
   };
+  using IsWanted = std::function<Result<bool>(const table::PinnedFragment&)>;
+  /// Leaves out the fragments that are not wanted, which must depend on `label` alone.
   Result<std::shared_ptr<const TableFiles>> stored(
-      std::span<const table::PinnedFragment* const> fragments, std::uint64_t index)
-      BRAID_EXCLUDES(mutex_);
+      std::span<const table::PinnedFragment* const> fragments, std::uint64_t index,
+      const std::string& label, const IsWanted& is_wanted) BRAID_EXCLUDES(mutex_);
   /// A file with at least the entries within `range`. Errors: those of reading the fragment.
   Result<IndexFile> file(const FragmentIndex& target, const KeyRange& range)
       BRAID_EXCLUDES(mutex_, build_mutex_);
@@ -113,8 +120,9 @@ class IndexStore {
   bool is_writable_ BRAID_GUARDED_BY(build_mutex_) = false;
   env::Mutex mutex_;
   std::map<SlotName, Slot> slots_ BRAID_GUARDED_BY(mutex_);
-  /// By table and index, the newest first.
-  std::map<std::pair<TableId, std::uint64_t>, std::vector<std::shared_ptr<const TableFiles>>>
+  /// By table, index and label, the newest first.
+  std::map<std::tuple<TableId, std::uint64_t, std::string>,
+           std::vector<std::shared_ptr<const TableFiles>>>
       tables_ BRAID_GUARDED_BY(mutex_);
 };
 

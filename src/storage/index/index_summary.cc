@@ -46,9 +46,10 @@ std::uint64_t fences_sum(std::string_view bytes, std::uint64_t seed) {
 
 }  // namespace
 
-void IndexSummaryWriter::add(std::string_view key) {
+void IndexSummaryWriter::add(std::string_view key, bool is_repeated) {
   if (entries_ % kEntriesPerFence == 0) regular_.push_back({entries_, std::string(key)});
   if (entries_++ == group_begin_.rank) group_begin_.key = key;
+  if (is_repeated) return;
   const std::uint64_t hash = IndexSummary::hash_of(key);
   if (hashes_.empty() || hashes_.back() != hash) hashes_.push_back(hash);
 }

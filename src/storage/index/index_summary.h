@@ -22,8 +22,8 @@ namespace braid::index {
 
 class IndexSummaryWriter {
  public:
-  /// Each entry, in order.
-  void add(std::string_view key);
+  /// Each entry, in order. `is_repeated`: the previous one has the same key.
+  void add(std::string_view key, bool is_repeated = false);
   /// The entries since the last call are those of one property or label, and `last_key` is that of
   /// the last. If they are many, both ends become fences.
   void end_group(std::string_view last_key);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/env/read_together.h"
+#include "storage/table/label_counts.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::index {
@@ -12,16 +13,27 @@ Result<std::vector<LabelEntries>> LabelEntries::open(
     const table::Image& image, std::span<const table::PinnedFragment> fragments,
     const std::string& label, IndexStore& store) {
   std::vector<LabelEntries> all(fragments.size(), LabelEntries());
-  BRAID_TRY(env::read_together(all.size(), [&](std::size_t i) {
+  BRAID_TRY(env::read_together(all.size(), [&](std::size_t i) -> Status {
     LabelEntries& out = all[i];
     out.image_ = &image;
     out.store_ = &store;
     out.pinned_ = fragments[i];
     out.label_ = label;
+    BRAID_ASSIGN(const bool is_known, out.read_footer());
+    if (is_known) return Unit{};
     const Status found = out.seek(false);
     return found || !env::calls_for_rebuild(found.error()) ? found : out.seek(true);  // I7
   }));
   return all;
+}
+
+Result<bool> LabelEntries::read_footer() {
+  BRAID_ASSIGN(const auto rows, fragment());
+  if (rows->label_counts() == nullptr) return false;
+  const table::LabelCount count = rows->label_counts()->of(label_);
+  begin_ = count.first;
+  end_ = count.end;
+  return count.is_range();
 }
 
 Status LabelEntries::seek(bool repairs) {
@@ -43,7 +55,8 @@ Status LabelEntries::seek(bool repairs) {
 }
 
 Result<std::uint32_t> LabelEntries::ordinal(std::uint64_t position) {
-  const auto number = [&] { return (begin_ + position) / kBlockEntries; };
+  if (!file_) return static_cast<std::uint32_t>(begin_ + position);
+  const auto number = [&] { return (begin_ + position) / file_->block_entries(); };
   if (const Status read =
           block_number_ == number() ? Status(Unit{}) : file_->read(number(), block_);
       !read) {
@@ -54,7 +67,7 @@ Result<std::uint32_t> LabelEntries::ordinal(std::uint64_t position) {
     BRAID_TRY(file_->read(number(), block_));
   }
   block_number_ = number();
-  return block_.ordinal((begin_ + position) % kBlockEntries);
+  return block_.ordinal((begin_ + position) % file_->block_entries());
 }
 
 Result<bool> LabelEntries::has_label(std::uint32_t row) const {
@@ -67,6 +80,10 @@ Result<bool> LabelEntries::has_label(std::uint32_t row) const {
 Status LabelEntries::for_each_run(const std::function<void(std::uint32_t, std::uint32_t)>& visit,
                                   const table::MayGoOn& may_go_on) {
   constexpr std::uint64_t kStride = 2048;
+  if (!file_) {
+    visit(static_cast<std::uint32_t>(begin_), static_cast<std::uint32_t>(size()));
+    return Unit{};
+  }
   const bool is_exact = table::label_key(label_).size() < table::kIndexKeyBytesMax;
   for (std::uint64_t begin = 0; begin < size(); begin += kStride) {
     BRAID_TRY(may_go_on());

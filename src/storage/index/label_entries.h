@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rows of one fragment of a schemaless table that have a label or edge type, from the
-// fragment's index file. They include rows that were later replaced or deleted.
+// fragment's footer if they are consecutive, and otherwise from its index file. They include rows
+// that were later replaced or deleted.
 // Layer: index. Threads: one.
 #pragma once
 
@@ -36,6 +37,8 @@ class LabelEntries {
 
  private:
   LabelEntries() = default;
+  /// False if the index file is needed.
+  Result<bool> read_footer();
   Status seek(bool repairs);
   Result<bool> has_label(std::uint32_t row) const;
 
@@ -43,6 +46,7 @@ class LabelEntries {
   IndexStore* store_ = nullptr;
   table::PinnedFragment pinned_;
   std::string label_;
+  /// Without a file, the two numbers are ordinals of rows, and not ranks of entries.
   std::optional<IndexFile> file_;
   std::uint64_t begin_ = 0;
   std::uint64_t end_ = 0;

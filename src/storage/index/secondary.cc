@@ -175,8 +175,9 @@ Result<IndexRead> begin_read(const table::Image& image, const Lookup& lookup, In
   BRAID_ASSIGN(table::IndexDefinition definition, choose_index(*type, lookup));
   BRAID_ASSIGN(TableParts parts, TableParts::of(image.whole(), lookup.table));
   const bool is_exact = is_exact_lookup(*type, definition, lookup);
-  return IndexRead{image.whole(),     store,   *type, std::move(definition), std::move(parts),
-                   lookup.descending, is_exact};
+  return IndexRead{
+      image.whole(),     store,    *type,       std::move(definition), std::move(parts),
+      lookup.descending, is_exact, lookup.label};
 }
 
 KeyRange range_of_name(NameSet set, std::string_view name) {
@@ -224,6 +225,10 @@ Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, 
   read.descending = false;  // the faster direction
   constexpr std::size_t kSampledSourcesMax = 6;
   std::uint64_t total = 0;
+  if (const auto* const label =
+          lookup.by_label ? lookup.equal.front().as<std::string>() : nullptr) {
+    BRAID_ASSIGN(total, read.parts.take_counted(*label));
+  }
   for (const KeyRange& range : ranges_of(read.type, read.definition, lookup)) {
     BRAID_ASSIGN(const EntrySources sources,
                  open_sources(read, stored_range(read.definition, range)));
@@ -239,18 +244,9 @@ Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, 
 Result<bool> has_name(const table::Image& image, NameSet set, const std::string& name,
                       IndexStore& store) {
   BRAID_ASSIGN(IndexRead read, begin_read(image, {set.table, false, {name}}, store));
+  if (!set.of_properties) read.label = name;
   // A cursor would sort all rows that share a truncated key.
-  BRAID_ASSIGN(const EntrySources sources,
-               open_sources(read, stored_range(read.definition, range_of_name(set, name))));
-  for (const auto& source : sources) {
-    while (true) {
-      BRAID_ASSIGN(const bool has_entry, source->advance());
-      if (!has_entry) break;
-      BRAID_ASSIGN(const auto row, source->live_row());
-      if (row) return true;
-    }
-  }
-  return false;
+  return has_live_entry(read, stored_range(read.definition, range_of_name(set, name)));
 }
 
 Result<std::vector<std::string>> names_in_use(const table::Image& image, NameSet set,

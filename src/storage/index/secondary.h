@@ -43,6 +43,8 @@ struct Lookup {
   bool descending = false;
   /// Whether rows in which the next property is null are returned first, in either direction.
   bool nulls_first = false;
+  /// Schemaless only: rows without this label or edge type may be left out.
+  std::string label = {};
 };
 
 /// The indexes of a type of a typed graph, as positions in `type.properties`.

@@ -2,6 +2,7 @@
 #include "storage/index/topology_builder.h"
 
 #include <algorithm>
+#include <atomic>
 #include <string>
 
 #include "base/columns/packed/text_page.h"
@@ -90,43 +91,73 @@ Result<NodeResolver> NodeResolver::of(std::shared_ptr<const table::FragmentRows>
   return out;
 }
 
+RowNumber NodeResolver::find(std::uint64_t key, std::string_view id) const {
+  if (slots_.empty()) {
+    const RowNumber row = nodes_->newest(id);
+    return row != kNoRow && nodes_->is_live(row) ? row : kNoRow;
+  }
+  const bool is_exact = key < columnar::packed::kHashedKey;
+  std::size_t at = first_slot_of(key);
+  while (slots_[at].row != kNoRow &&
+         (slots_[at].key != key || (!is_exact && nodes_->id(slots_[at].row) != id)))
+    at = next_slot(at);
+  return slots_[at].row;
+}
+
 Status NodeResolver::resolve(const table::RowBlock& edges, table::IdColumn column,
                              RowNumber* out) const {
   std::vector<std::uint64_t> keys;
   BRAID_TRY(edges.source->append_keys(edges.batch, column, keys));
   std::string scratch;
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    const bool is_exact = keys[i] < columnar::packed::kHashedKey;
     std::string_view id;
-    if (!is_exact || slots_.empty()) {
+    if (keys[i] >= columnar::packed::kHashedKey || slots_.empty()) {
       BRAID_ASSIGN(id, edges.source->text({edges.batch, i}, column, scratch));
     }
-    if (slots_.empty()) {
-      const RowNumber row = nodes_->newest(id);
-      out[i] = row != kNoRow && nodes_->is_live(row) ? row : kNoRow;
-      continue;
-    }
-    if (i + kKeysAhead < keys.size())
+    if (!slots_.empty() && i + kKeysAhead < keys.size())
       __builtin_prefetch(&slots_[first_slot_of(keys[i + kKeysAhead])]);
-    std::size_t at = first_slot_of(keys[i]);
-    while (slots_[at].row != kNoRow &&
-           (slots_[at].key != keys[i] || (!is_exact && nodes_->id(slots_[at].row) != id)))
-      at = next_slot(at);
-    out[i] = slots_[at].row;
+    out[i] = find(keys[i], id);
+  }
+  return nodes_->damage();
+}
+
+Status NodeResolver::resolve(const columnar::arrow::Array& ids, RowNumber* out) const {
+  std::vector<std::uint64_t> keys(ids.length());
+  for (std::size_t i = 0; i < keys.size(); ++i) keys[i] = columnar::packed::text_key(ids.bytes(i));
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (!slots_.empty() && i + kKeysAhead < keys.size())
+      __builtin_prefetch(&slots_[first_slot_of(keys[i + kKeysAhead])]);
+    const std::string_view id = ids.bytes(i);
+    const bool is_repeated = i > 0 && keys[i] == keys[i - 1] && id == ids.bytes(i - 1);
+    out[i] = is_repeated ? out[i - 1] : find(keys[i], id);
   }
   return nodes_->damage();
 }
 
 Result<TopologyArrays> build_topology(const table::FragmentRows& edges, const NodeResolver& sources,
-                                      const NodeResolver& targets,
-                                      const table::MayGoOn& may_go_on) {
+                                      const NodeResolver& targets, const table::MayGoOn& may_go_on,
+                                      const env::Crew& crew) {
   env::LargeVector<RowNumber> source(edges.end());
   env::LargeVector<RowNumber> target(edges.end());
-  for (const table::RowBlock& block : edges.blocks()) {
+  const auto resolve = [&](const table::RowBlock& block) -> Status {
     BRAID_TRY(may_go_on());
-    BRAID_TRY(sources.resolve(block, table::IdColumn::src, &source[block.first]));
-    BRAID_TRY(targets.resolve(block, table::IdColumn::dst, &target[block.first]));
-  }
+    BRAID_ASSIGN(const std::uint64_t key,
+                 block.source->key({block.batch, 0}, table::IdColumn::src));
+    if (key < columnar::packed::kHashedKey) {
+      BRAID_TRY(sources.resolve(block, table::IdColumn::src, &source[block.first]));
+      return targets.resolve(block, table::IdColumn::dst, &target[block.first]);
+    }
+    BRAID_ASSIGN(const table::EndColumns ends, block.source->ends(block.batch));
+    BRAID_TRY(sources.resolve(*ends.src, &source[block.first]));
+    return targets.resolve(*ends.dst, &target[block.first]);
+  };
+  std::vector<Status> statuses(edges.blocks().size(), Unit{});
+  std::atomic<bool> has_failed = false;
+  crew.run(statuses.size(), [&](std::size_t i) {
+    if (!has_failed) statuses[i] = resolve(edges.blocks()[i]);
+    if (!statuses[i]) has_failed = true;
+  });
+  for (Status& status : statuses) BRAID_TRY(std::move(status));
   TopologyArrays topology;
   for (RowNumber edge = 0; edge < edges.end(); ++edge) {
     const bool is_live = edges.is_live(edge);

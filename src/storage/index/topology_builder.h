@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/env/crew.h"
 #include "storage/index/topology_file.h"
 
 namespace braid::index {
@@ -23,6 +24,8 @@ class NodeResolver {
   table::RowNumber end() const { return nodes_->end(); }
   /// Writes the node of each edge of the block, or kNoRow.
   Status resolve(const table::RowBlock& edges, table::IdColumn column, table::RowNumber* out) const;
+  /// The same for decoded ids, which is faster unless they are numbers.
+  Status resolve(const columnar::arrow::Array& ids, table::RowNumber* out) const;
 
  private:
   struct KeySlot {
@@ -30,6 +33,8 @@ class NodeResolver {
     table::RowNumber row = table::kNoRow;
   };
 
+  /// `id` is needed only if the key is a hash, or if there is no hash table.
+  table::RowNumber find(std::uint64_t key, std::string_view id) const;
   std::size_t first_slot_of(std::uint64_t key) const;
   std::size_t next_slot(std::size_t at) const { return at + 1 == slots_.size() ? 0 : at + 1; }
 
@@ -39,6 +44,7 @@ class NodeResolver {
 
 /// Takes about 16 bytes for each edge.
 Result<TopologyArrays> build_topology(const table::FragmentRows& edges, const NodeResolver& sources,
-                                      const NodeResolver& targets, const table::MayGoOn& may_go_on);
+                                      const NodeResolver& targets, const table::MayGoOn& may_go_on,
+                                      const env::Crew& crew = {});
 
 }  // namespace braid::index

@@ -141,21 +141,26 @@ Result<const columnar::arrow::Array*> BlockValues::column_with(std::size_t row) 
   return values_ == nullptr || values_->is_null(row) ? kNone : values_;
 }
 
+Result<DocumentView> BlockValues::member_of(std::size_t row) const {
+  if (!has_label(row)) return DocumentView{DocumentView::Kind::kNull};
+  return block_->source->member({block_->batch, row}, *field_->member);
+}
+
 Status BlockValues::read_texts(std::size_t row, Texts& out) const {
   out.clear();
-  BRAID_ASSIGN(const auto* const column, column_with(row));
-  if (column == nullptr) return Unit{};
   if (field_->member) {
-    BRAID_ASSIGN(const auto member, columnar::find_member(values_->bytes(row), *field_->member));
-    if (!member) return Unit{};
-    const auto add = [&out](std::string_view bytes) {
-      const DocumentView value = columnar::view_document(bytes);
+    BRAID_ASSIGN(const DocumentView member, member_of(row));
+    const auto add = [&out](const DocumentView& value) {
       if (value.kind == DocumentView::Kind::kString) out.push_back(value.bytes);
     };
-    if (columnar::view_document(*member).kind == DocumentView::Kind::kList)
-      return columnar::for_each_element(*member, add);
-    add(*member);
-  } else if (values_->type().id() == columnar::arrow::TypeId::list) {
+    add(member);
+    if (member.kind != DocumentView::Kind::kList) return Unit{};
+    return columnar::for_each_element(columnar::container_bytes(member),
+                                      [&](auto bytes) { add(columnar::view_document(bytes)); });
+  }
+  BRAID_ASSIGN(const auto* const column, column_with(row));
+  if (column == nullptr) return Unit{};
+  if (values_->type().id() == columnar::arrow::TypeId::list) {
     const columnar::arrow::ListRange range = values_->list(row);
     for (std::size_t i = range.begin; i < range.begin + range.size; ++i) {
       if (!values_->child().is_null(i)) out.push_back(values_->child().bytes(i));
@@ -167,22 +172,21 @@ Status BlockValues::read_texts(std::size_t row, Texts& out) const {
 }
 
 Result<Floats> BlockValues::read_vector(std::size_t row, std::vector<float>& buffer) const {
-  BRAID_ASSIGN(const auto* const column, column_with(row));
-  if (column == nullptr) return Floats();
   buffer.clear();
   if (field_->member) {
-    BRAID_ASSIGN(const auto member, columnar::find_member(values_->bytes(row), *field_->member));
-    if (!member || columnar::view_document(*member).kind != DocumentView::Kind::kList)
-      return Floats();
+    BRAID_ASSIGN(const DocumentView member, member_of(row));
+    if (member.kind != DocumentView::Kind::kList) return Floats();
     const auto add = [&buffer](double number) { buffer.push_back(narrowed(number)); };
-    if (columnar::take_floats(columnar::view_document(*member).bytes, add).empty())
+    if (columnar::take_floats(member.bytes, add).empty())
       return accepted_vector(buffer, *field_, buffer);
     buffer.clear();
-    BRAID_TRY(columnar::for_each_element(*member, [&add](std::string_view bytes) {
-      add(coordinate_of(columnar::view_document(bytes)));
-    }));
+    BRAID_TRY(columnar::for_each_element(
+        columnar::container_bytes(member),
+        [&add](std::string_view bytes) { add(coordinate_of(columnar::view_document(bytes))); }));
     return accepted_vector(buffer, *field_, buffer);
   }
+  BRAID_ASSIGN(const auto* const column, column_with(row));
+  if (column == nullptr) return Floats();
   const columnar::arrow::ListRange range = values_->list(row);
   const columnar::arrow::Array& numbers = values_->child();
   for (std::size_t i = 0; numbers.null_count() > 0 && i < range.size; ++i) {

@@ -38,6 +38,8 @@ class BlockValues {
   BlockValues(const table::RowBlock& block, const Field& field) : block_(&block), field_(&field) {}
   /// Null if the row has no value. A batch without one of the labels is never read.
   Result<const columnar::arrow::Array*> column_with(std::size_t row) const;
+  /// The same for a property of a schemaless row.
+  Result<columnar::DocumentView> member_of(std::size_t row) const;
 
   const table::RowBlock* block_;
   const Field* field_;

@@ -18,6 +18,7 @@
 #include "storage/state/keys.h"
 #include "storage/table/built_table.h"
 #include "storage/table/conflict_terms.h"
+#include "storage/table/kept_keys.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/schemaless_row.h"
@@ -392,6 +393,7 @@ Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& st
           .with("remedy", "give the new edge another id");
     }
     complete_schemaless_row(change.row, mode == WriteMode::merge ? &stored.row : nullptr);
+    note_kept_keys(stored.row, change);
   } else if (mode == WriteMode::merge) {
     RowImage merged = stored.row;
     for (const auto& [index, value] : write.assigned) {

@@ -6,14 +6,19 @@
 #include "base/util/assert.h"
 #include "base/value/value_codec.h"
 #include "storage/table/erased_rows.h"
+#include "storage/table/kept_keys.h"
 
 namespace braid::table {
 namespace {
 
+// The stored kind of an update with KeptKeys, whose bits follow the values.
+constexpr std::uint8_t kUpdateWithKeptKeys = 4;
+
 // The whole row, whatever changed in it (T1).
 void encode_row(base::ByteWriter& writer, const RowChange& change, const schema::RecordType& type,
                 bool is_edge) {
-  writer.u8(static_cast<std::uint8_t>(change.kind));
+  const bool keeps_keys = has_kept_keys(change);
+  writer.u8(keeps_keys ? kUpdateWithKeptKeys : static_cast<std::uint8_t>(change.kind));
   writer.varint(change.previous.value);
   writer.bytes(change.row.id);
   if (is_edge) {
@@ -28,6 +33,7 @@ void encode_row(base::ByteWriter& writer, const RowChange& change, const schema:
     writer.varint(type.properties[i].id.value);
     columnar::encode_value(writer, type.properties[i].type, change.row.values[i]);
   }
+  if (keeps_keys) writer.bytes(change.kept.bits);
 }
 
 Status read_values(base::ByteReader& reader, const schema::RecordType& type,
@@ -51,8 +57,9 @@ Status read_values(base::ByteReader& reader, const schema::RecordType& type,
 Result<RowChange> read_row(base::ByteReader& reader, const schema::RecordType& type, bool is_edge) {
   RowChange change;
   const std::uint8_t kind = reader.u8();
-  if (kind < 1 || kind > 3) reader.fail();
-  change.kind = static_cast<ChangeKind>(kind);
+  const bool keeps_keys = kind == kUpdateWithKeptKeys && type.is_schemaless;
+  if (kind < 1 || (kind > 3 && !keeps_keys)) reader.fail();
+  change.kind = keeps_keys ? ChangeKind::update : static_cast<ChangeKind>(kind);
   change.previous.value = reader.varint();
   if ((change.kind == ChangeKind::insert) != (change.previous.value == 0)) reader.fail();
   change.row.id = reader.bytes();
@@ -65,6 +72,10 @@ Result<RowChange> read_row(base::ByteReader& reader, const schema::RecordType& t
   BRAID_TRY(read_values(reader, type, change.row.values));
   // Of a removed row only id and ends: the count of values, zero, is all that follows (T3).
   if (change.kind == ChangeKind::remove && reader.offset() != values_at + 1) reader.fail();
+  if (keeps_keys) {
+    change.kept = {change.previous, std::string(reader.bytes())};
+    if (!keeps_label_keys(change)) reader.fail();
+  }
   return change;
 }
 

@@ -38,13 +38,25 @@ struct RowImage {
 
 enum class ChangeKind : std::uint8_t { insert = 1, update = 2, remove = 3 };
 
+/// Read and set it with the functions of kept_keys.h.
+struct KeptKeys {
+  /// The bits hold only for an update of this version.
+  Position since;
+  std::string bits;
+};
+
 struct RowChange {
   ChangeKind kind = ChangeKind::insert;
   /// The stamp of the row that this change replaces; 0 for an insert.
   Position previous;
   /// After the change; of a removed row only id, src and dst.
   RowImage row;
-  friend bool operator==(const RowChange&, const RowChange&) = default;
+  /// It saves work, and is no part of the change's meaning.
+  KeptKeys kept = {};
+
+  friend bool operator==(const RowChange& left, const RowChange& right) {
+    return left.kind == right.kind && left.previous == right.previous && left.row == right.row;
+  }
 };
 
 struct TableChanges {

@@ -43,7 +43,7 @@ void append_secondary_entries(const TableChanges& changes, const schema::RecordT
     if (!index.is_in_state()) continue;
     for (const RowChange& change : changes.rows) {
       if (change.kind != ChangeKind::remove)
-        append_index_entries(index, type.id, change.row, place, writes);
+        append_index_entries(index, type.id, change.row, place, writes, &change);
     }
   }
 }

@@ -173,7 +173,7 @@ class FoldBuilder {
     BRAID_TRY(collect_sources());
     BRAID_TRY(choose_small());
     choose_scattered(sources_, options_);
-    choose_rewritten();
+    BRAID_TRY(choose_rewritten());
     if (!is_worth_it()) return std::optional<Fold>();
     BRAID_TRY(choose_probed());
     BRAID_ASSERT(type_ != nullptr);
@@ -275,9 +275,20 @@ class FoldBuilder {
     return deltas_.empty() && short_pieces <= 1 && overlap_of(ranges) <= 1 && !is_crowded();
   }
 
-  void choose_rewritten() {
+  /// Whether a release before format 14 has written it, and a new one would have member columns.
+  Result<bool> has_whole_documents(const Source& source) const {
+    if (!type_->is_schemaless) return false;
+    BRAID_ASSIGN(const auto fragment, image_.open(source.pinned));
+    return fragment->is_packed() && !fragment->is_shredded();
+  }
+
+  Status choose_rewritten() {
     const bool many_small = has_many_small(sources_, options_);
-    const bool is_settled = is_compact();
+    bool is_settled = is_compact();
+    for (std::size_t i = 0; options_.compact_all && is_settled && i < sources_.size(); ++i) {
+      BRAID_ASSIGN(const bool is_outdated, has_whole_documents(sources_[i]));
+      is_settled = !is_outdated;
+    }
     for (Source& source : sources_) {
       const Pin& pin = *source.pinned.pin;
       const bool is_sparse =
@@ -289,6 +300,7 @@ class FoldBuilder {
       // Mixed with distant rows, a piece would overlap all pieces in between.
       if (source.is_rewritten && !is_merged && is_half_piece(source)) alone_.push_back(&source);
     }
+    return Unit{};
   }
 
   // The first flush after a large load must not read that load. The fragments of one record have

@@ -11,9 +11,12 @@
 #include "base/env/read_together.h"
 #include "base/util/assert.h"
 #include "base/value/convert.h"
+#include "storage/schema/schemaless.h"
 #include "storage/table/fragment_columns.h"
 #include "storage/table/fragment_ranges.h"
+#include "storage/table/fragment_reads.h"
 #include "storage/table/fragment_sums.h"
+#include "storage/table/label_counts.h"
 #include "storage/table/statistics.h"
 
 namespace braid::table {
@@ -123,6 +126,8 @@ Status Fragment::read_footer(const arrow::Buffer& file) {
   if (format == nullptr) return not_a_fragment(kFragmentFormatKey);
   std::string_view version = *format;
   if (version.ends_with(kChunkedFormatSuffix)) version.remove_suffix(kChunkedFormatSuffix.size());
+  is_shredded_ = version.ends_with(kShreddedFormatSuffix);
+  if (is_shredded_) version.remove_suffix(kShreddedFormatSuffix.size());
   const bool has_directory = version.ends_with(kPackedFormatSuffix);
   if (has_directory) version.remove_suffix(kPackedFormatSuffix.size());
   if (version != kFragmentFormat && version != kRemovingFragmentFormat) {
@@ -135,6 +140,11 @@ Status Fragment::read_footer(const arrow::Buffer& file) {
   const auto rows = rows_of(file_->metadata());
   if (!rows || *rows == 0) return not_a_fragment(kFragmentRowsKey);
   rows_ = *rows;
+  if (const std::string* const text = arrow::find(file_->metadata(), kFragmentLabelsKey)) {
+    const auto bytes = decode_checked(text);
+    if (auto counts = bytes ? LabelCounts::decode(*bytes, rows_) : std::nullopt)
+      label_counts_ = std::make_unique<const LabelCounts>(*std::move(counts));
+  }
   if (has_directory) return read_directory(file);
   if (batch_count_ == 0) return not_a_fragment("as many rows as its footer says");
   if (const std::string* sums = arrow::find(file_->metadata(), kFragmentSumsKey)) {
@@ -294,29 +304,17 @@ Result<const Fragment::Column*> Fragment::open_column(std::size_t batch, std::si
   return slot.load();
 }
 
-template <class Use>
-auto Fragment::with_column(std::size_t batch, std::size_t index, const Use& use) const {
-  BRAID_ASSERT(batch < batch_count_);
-  const Column* const column = open_[batch * column_count_ + index];
-  const auto open_and_use = [&]() -> decltype(use(*column)) {
-    BRAID_ASSIGN(const Column* const opened, open_column(batch, index));
-    return use(*opened);
-  };
-  auto result = column != nullptr ? use(*column) : open_and_use();
-  if (!result) [[unlikely]] {
-    const Status repaired = repair_after(result.error());
-    result = repaired ? open_and_use() : decltype(result)(repaired.error());
-    if (!result) result = note_damage(located(result.error(), batch, index));
-  }
-  return result;
-}
-
 Error Fragment::located(const Error& error, std::size_t batch, std::size_t index) const {
   return error.with("batch", batch).with("column", file_->schema().fields[index].name);
 }
 
-Status Fragment::load(FragmentPlace place, std::optional<std::size_t> property) const {
+Status Fragment::load(FragmentPlace place, std::optional<std::size_t> property,
+                      std::string_view name) const {
   if (ranges_ == nullptr || (property && !columns_.properties[*property])) return Unit{};
+  if (is_shredded_ && !name.empty()) {
+    BRAID_TRY(member(place, name));
+    return Unit{};
+  }
   return env::read_together(property ? 1 : column_count_, [&](std::size_t index) {
     return with_column(place.batch, property ? *columns_.properties[*property] : index,
                        [&](const Column& column) { return column.check(place.row); });
@@ -455,7 +453,8 @@ Result<std::optional<FragmentPlace>> Fragment::find(std::string_view id) const {
 Result<FragmentRow> Fragment::read(FragmentPlace place) const {
   FragmentRow out;
   // The first row of a batch would otherwise wait for its columns one after another.
-  if (ranges_ != nullptr && open_[((place.batch + 1) * column_count_) - 1] == nullptr)
+  if (ranges_ != nullptr &&
+      (is_shredded_ || open_[((place.batch + 1) * column_count_) - 1] == nullptr))
     BRAID_TRY(load(place));
   const std::array ids = {&out.row.id, &out.row.src, &out.row.dst};
   for (std::size_t i = 0; i < leading_columns(is_edge_); ++i) {
@@ -566,6 +565,7 @@ Result<std::string> Fragment::id_at(FragmentPlace place) const {
 Status Fragment::check() const {
   std::string before;
   std::uint64_t rows = 0;
+  LabelCounts counted;
   for (std::size_t index = 0; index < batch_count(); ++index) {
     arrow::ArrayPointer ids;
     for (std::size_t i = 0; i < column_count_; ++i) {
@@ -573,6 +573,9 @@ Status Fragment::check() const {
                    with_column(index, i, [](const Column& column) { return column.copy(); }));
       BRAID_TRY(arrow::validate(*array));
       if (i == kIdColumn) ids = array;
+      if (label_counts_ != nullptr && type_->is_schemaless &&
+          i == columns_.properties[schema::kLabelsProperty])
+        counted.add(*array);
     }
     for (std::size_t row = 0; row < ids->length(); ++row) {
       if (rows > 0 && before >= ids->bytes(row)) return out_of_order(index, row);  // T8
@@ -580,6 +583,8 @@ Status Fragment::check() const {
       ++rows;
     }
   }
+  if (label_counts_ != nullptr && *label_counts_ != counted)
+    return not_a_fragment("the labels that its footer counts");
   if (rows == rows_) return Unit{};
   return Error(ErrorCode::corrupt, "a fragment has another number of rows than its footer says")
       .with("expected", rows_)

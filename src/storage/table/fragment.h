@@ -23,6 +23,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -34,6 +35,7 @@
 #include "base/columns/arrow/ipc_reader.h"
 #include "base/columns/arrow/ipc_writer.h"
 #include "base/env/mutex.h"
+#include "base/value/document.h"
 #include "braid/ids.h"
 #include "braid/result.h"
 #include "storage/schema/schema.h"
@@ -42,12 +44,15 @@
 
 namespace braid::columnar::packed {
 class Column;
+enum class MemberKind : std::uint8_t;
 }  // namespace braid::columnar::packed
 
 namespace braid::table {
 
 class FragmentRanges;
 struct FragmentStatistics;
+class LabelCounts;
+struct MemberArray;
 struct RowView;
 class StatisticsBuilder;
 
@@ -93,6 +98,8 @@ struct FragmentOptions {
 
 /// The disk format that a packed fragment needs.
 inline constexpr std::uint32_t kPackedFormat = 5;
+/// The same for a schemaless table, whose common properties are then stored as columns.
+inline constexpr std::uint32_t kShreddedFormat = 14;
 
 /// The disk format that FragmentOptions::with_compact_vectors needs if has_nullable_vector().
 inline constexpr std::uint32_t kCompactVectorsFormat = 4;
@@ -162,6 +169,8 @@ class FragmentWriter {
   Status write_batch();
   /// Decides after each batch how large the next one may be.
   void plan_batch();
+  Result<std::string> packed_column(std::size_t index,
+                                    const columnar::arrow::ArrayPointer& array) const;
   Status write_packed(std::span<const columnar::arrow::ArrayPointer> columns);
 
   columnar::arrow::Sink& sink_;
@@ -186,6 +195,8 @@ class FragmentWriter {
   /// The row counts and column sizes of the packed batches.
   std::string directory_;
   std::unique_ptr<StatisticsBuilder> statistics_;
+  /// Only of a packed schemaless fragment.
+  std::unique_ptr<LabelCounts> labels_;
   /// Of each batch, of each column.
   std::vector<std::uint32_t> sums_;
   ChunkedCells chunked_;
@@ -231,8 +242,10 @@ class Fragment {
   bool is_damaged() const { return is_damaged_.load(std::memory_order_relaxed); }
 
   // These two matter only to a fragment that is read in ranges (fragment_ranges.h).
-  /// Downloads one property of a row, or all of it.
-  Status load(FragmentPlace place, std::optional<std::size_t> property = std::nullopt) const;
+  /// Downloads one property of a row, or all of it. Of a schemaless row, `name` limits that to one
+  /// member of the properties.
+  Status load(FragmentPlace place, std::optional<std::size_t> property = std::nullopt,
+              std::string_view name = {}) const;
   /// Says that a scan reads `next` after this fragment.
   void precede(const Fragment& next) const;
 
@@ -266,6 +279,33 @@ class Fragment {
   /// The same without caching: it may point into `scratch`. Empty for a null.
   Result<std::string_view> bytes_at(FragmentPlace place, std::size_t property,
                                     std::string& scratch) const;
+
+  // These read a schemaless table. The views that they give live as long as the fragment.
+  /// Whether the common properties are stored as columns.
+  bool is_shredded() const { return is_shredded_; }
+  /// Null unless the footer has them.
+  const LabelCounts* label_counts() const { return label_counts_.get(); }
+  /// Appends the labels of a node, or the type of an edge.
+  Status labels(FragmentPlace place, std::vector<std::string_view>& out) const;
+  using LabelRunVisitor = std::function<Status(std::size_t first, std::size_t end,
+                                               std::span<const std::string_view> labels)>;
+  /// Divides a batch into ranges of rows that have the same labels or type.
+  Status for_each_label_run(std::size_t batch, const LabelRunVisitor& visit) const;
+  /// One property. Its kind is kNull if the row lacks it.
+  Result<columnar::DocumentView> member(FragmentPlace place, std::string_view name) const;
+  /// Replaces `out` by all properties, in the order of their names.
+  Status members(FragmentPlace place, std::vector<columnar::NamedView>& out) const;
+  /// As values_if_due(), for one property (fragment_members.h). A row that is in none of the arrays
+  /// lacks it, and of two arrays the first counts. If the batch has only documents, they are
+  /// parsed.
+  Result<std::optional<std::vector<MemberArray>>> member_if_due(std::size_t batch,
+                                                                std::string_view name,
+                                                                std::size_t reads) const;
+  /// The columns of all properties and of the rest, with copies of the values of the kinds from
+  /// `first_read` on. Nothing if the batch has only documents.
+  Result<std::optional<std::vector<MemberArray>>> all_members(
+      std::size_t batch, columnar::packed::MemberKind first_read) const;
+
   /// An id that lives as long as the fragment.
   Result<std::string_view> text(FragmentPlace place, IdColumn which) const;
   /// The same without caching: it may point into `scratch`.
@@ -306,6 +346,16 @@ class Fragment {
     std::vector<std::optional<std::size_t>> properties;
   };
 
+  struct DerivedMember {
+    std::size_t reads = 0;
+    /// One of `owned_`, or null.
+    const Column* column = nullptr;
+  };
+
+  /// Null unless it is due.
+  Result<const Column*> derived_member(std::size_t batch, const Column& documents,
+                                       std::string_view name, std::size_t reads) const
+      BRAID_EXCLUDES(mutex_);
   Status resolve_columns();
   /// The column of our own that has this name; nullptr: there is none.
   std::optional<std::size_t>* number_column(std::string_view name);
@@ -342,6 +392,8 @@ class Fragment {
   std::vector<std::pair<std::size_t, columnar::PropertyType>> widened_;
   /// By its footer, it has rows that are removed.
   bool is_removing_ = false;
+  bool is_shredded_ = false;
+  std::unique_ptr<const LabelCounts> label_counts_;
   std::size_t batch_count_ = 0;
   std::size_t column_count_ = 0;
   /// Of each batch, of each column; empty unless the fragment is packed.
@@ -357,6 +409,9 @@ class Fragment {
   /// Of each batch, of each column; null until it is opened.
   mutable std::vector<std::atomic<const Column*>> open_;
   mutable std::vector<std::unique_ptr<const Column>> owned_ BRAID_GUARDED_BY(mutex_);
+  /// By batch and name.
+  mutable std::map<std::pair<std::size_t, std::string>, DerivedMember> derived_
+      BRAID_GUARDED_BY(mutex_);
   mutable std::atomic<bool> is_damaged_{false};
   // Each of these is written under the mutex before its flag is set, and never afterwards.
   mutable std::vector<std::uint64_t> batch_ends_;

@@ -28,6 +28,9 @@ inline constexpr std::string_view kFragmentFormat = "1";
 inline constexpr std::string_view kRemovingFragmentFormat = "2";
 /// Appended to either format if the columns are packed. kFragmentColumnsKey then locates them.
 inline constexpr std::string_view kPackedFormatSuffix = "+packed";
+/// Follows that if the documents of a schemaless table are stored as columns.
+inline constexpr std::string_view kShreddedFormatSuffix = "+shredded";
+inline constexpr std::string_view kFragmentLabelsKey = "braid.labels";
 inline constexpr std::string_view kFragmentColumnsKey = "braid.columns";
 inline constexpr std::string_view kFragmentStatisticsKey = "braid.statistics";
 /// Appended to either format if values are stored as chunks, which kFragmentBlobsKey then lists.

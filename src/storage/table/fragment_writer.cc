@@ -5,7 +5,8 @@
 
 #include "base/budget/budget.h"
 #include "base/columns/arrow/property_column.h"
-#include "base/columns/packed/column.h"
+#include "base/columns/packed/coded_lists.h"
+#include "base/columns/packed/shredded_documents.h"
 #include "base/util/assert.h"
 #include "base/value/base64.h"
 #include "base/value/point.h"
@@ -13,6 +14,7 @@
 #include "storage/table/fragment.h"
 #include "storage/table/fragment_columns.h"
 #include "storage/table/fragment_sums.h"
+#include "storage/table/label_counts.h"
 #include "storage/table/row_view.h"
 #include "storage/table/statistics_builder.h"
 
@@ -215,6 +217,16 @@ std::size_t FragmentWriter::memory_bytes() const {
   return sum;
 }
 
+Result<std::string> FragmentWriter::packed_column(std::size_t index,
+                                                  const arrow::ArrayPointer& array) const {
+  const std::size_t leading = leading_columns(is_edge_);
+  if (type_.is_schemaless && index == leading + schema::kPropertiesProperty)
+    return columnar::packed::encode_documents(array);
+  if (type_.is_schemaless && !is_edge_ && index == leading + schema::kLabelsProperty)
+    return columnar::packed::encode_lists(array);
+  return columnar::packed::encode_column(array, index < leading);
+}
+
 // The columns lie between the schema and the footer of an Arrow file without record batches.
 Status FragmentWriter::write_packed(std::span<const arrow::ArrayPointer> columns) {
   base::ByteWriter directory(std::move(directory_));
@@ -225,8 +237,7 @@ Status FragmentWriter::write_packed(std::span<const arrow::ArrayPointer> columns
   }
   directory.varint(std::exchange(batch_rows_, 0));
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    BRAID_ASSIGN(const std::string bytes,
-                 columnar::packed::encode_column(columns[i], i < leading_columns(is_edge_)));
+    BRAID_ASSIGN(const std::string bytes, packed_column(i, columns[i]));
     BRAID_TRY(sink_.append(bytes));
     directory.varint(bytes.size());
     packed_bytes_ += bytes.size();
@@ -248,7 +259,10 @@ Status FragmentWriter::write_batch() {
     is_packed_ =
         (batch_rows_ >= options_.packed_rows_min || raw_bytes_ >= options_.packed_bytes_min) &&
         options_.batch_rows <= columnar::packed::kColumnRowsMax;
+    if (is_packed_ && type_.is_schemaless) labels_ = std::make_unique<LabelCounts>();
   }
+  if (labels_ != nullptr)
+    labels_->add(*columns[leading_columns(is_edge_) + schema::kLabelsProperty]);
   if (is_packed_) {
     BRAID_TRY(write_packed(columns));
     plan_batch();
@@ -292,6 +306,11 @@ Result<FragmentSummary> FragmentWriter::finish() {
     footer.emplace_back(kFragmentColumnsKey, encode_checked(directory_));
   } else {
     footer.emplace_back(kFragmentSumsKey, encode_sums(sums_));
+  }
+  if (labels_ != nullptr) {
+    footer.front().second += kShreddedFormatSuffix;
+    if (const auto counts = labels_->encode())
+      footer.emplace_back(kFragmentLabelsKey, encode_checked(*counts));
   }
   if (statistics_ != nullptr) {
     footer.emplace_back(kFragmentStatisticsKey,

@@ -8,6 +8,8 @@
 #include "base/util/hash.h"
 #include "storage/schema/schemaless.h"
 #include "storage/state/keys.h"
+#include "storage/table/kept_keys.h"
+#include "storage/table/schemaless_row.h"
 #include "storage/table/sort_key.h"
 
 namespace braid::table {
@@ -40,13 +42,15 @@ void add_definition(const schema::RecordType& type, const std::vector<schema::Me
 }
 
 void for_each_schemaless_key(const std::vector<Value>& values, std::size_t size_max,
-                             const KeyVisitor& visit) {
+                             const KeyVisitor& visit, const RowChange* change = nullptr) {
   const auto visit_truncated = [&](std::string_view head, std::string_view tail) {
     head = head.substr(0, size_max);
     visit(head, tail.substr(0, size_max - head.size()));
   };
   const auto visit_label = [&](const Value& label) {
-    if (const auto* const text = label.as<std::string>()) visit_truncated(label_key(*text), {});
+    const auto* const text = label.as<std::string>();
+    if (text != nullptr && (change == nullptr || !keeps_label_keys(*change)))
+      visit_truncated(label_key(*text), {});
   };
   if (const auto* const labels = values[schema::kLabelsProperty].as<Value::List>()) {
     for (const Value& label : *labels) visit_label(label);
@@ -57,6 +61,7 @@ void for_each_schemaless_key(const std::vector<Value>& values, std::size_t size_
   if (properties == nullptr) return;
   std::string key;
   for (std::size_t i = 0; i < properties->names.size(); ++i) {
+    if (change != nullptr && keeps_property_key(*change, i)) continue;
     key.clear();
     append_sort_key(key, properties->values[i], size_max);
     visit_truncated(property_key_prefix(properties->names[i]), key);
@@ -100,13 +105,35 @@ void for_each_key(const IndexDefinition& index, const std::vector<Value>& values
 }
 
 void append_index_entries(const IndexDefinition& index, TableId table, const RowImage& row,
-                          RecordPlace place, std::vector<state::StateWrite>& writes) {
+                          RecordPlace place, std::vector<state::StateWrite>& writes,
+                          const RowChange* change) {
   state::IndexKey entry{table, place.branch, index.id, {}, row.id, place.position};
-  for_each_key(index, row.values, kIndexKeyBytesMax,
-               [&](std::string_view head, std::string_view tail) {
-                 entry.values.assign(head).append(tail);
-                 writes.push_back({state::index_key(entry), std::string()});
-               });
+  const auto append = [&](std::string_view head, std::string_view tail) {
+    entry.values.assign(head).append(tail);
+    writes.push_back({state::index_key(entry), std::string()});
+  };
+  if (index.kind == IndexDefinition::Kind::schemaless) {
+    for_each_schemaless_key(row.values, kIndexKeyBytesMax, std::cref(append), change);
+  } else {
+    for_each_key(index, row.values, kIndexKeyBytesMax, std::cref(append));
+  }
+}
+
+bool has_schemaless_key(const RowImage& row, std::string_view key) {
+  const auto is_key = [key](const std::string& made) {
+    return std::string_view(made).substr(0, kIndexKeyBytesMax) == key;
+  };
+  if (key.starts_with(label_key("").front()))
+    return std::ranges::any_of(labels_or_type(row), is_key, label_key);
+  const Value::Object& properties = schemaless_properties(row);
+  for (std::size_t i = 0; i < properties.names.size(); ++i) {
+    std::string made = property_key_prefix(properties.names[i]);
+    if (!key.starts_with(std::string_view(made).substr(0, kIndexKeyBytesMax))) continue;
+    std::string tail;
+    append_sort_key(tail, properties.values[i], kIndexKeyBytesMax);
+    if (is_key(made.append(tail))) return true;
+  }
+  return false;
 }
 
 }  // namespace braid::table

@@ -51,8 +51,12 @@ using KeyVisitor = std::function<void(std::string_view head, std::string_view ta
 void for_each_key(const IndexDefinition& index, const std::vector<Value>& values,
                   std::size_t size_max, const KeyVisitor& visit);
 
-/// Appends the state store entries of a live row.
+/// Appends the state store entries of a live row. With `change`, of which it is the row, those of
+/// the kept keys are left out (kept_keys.h).
 void append_index_entries(const IndexDefinition& index, TableId table, const RowImage& row,
-                          RecordPlace place, std::vector<state::StateWrite>& writes);
+                          RecordPlace place, std::vector<state::StateWrite>& writes,
+                          const RowChange* change = nullptr);
+/// Whether for_each_key() gives a schemaless row this stored key.
+bool has_schemaless_key(const RowImage& row, std::string_view key);
 
 }  // namespace braid::table

@@ -15,6 +15,7 @@
 #include "storage/table/effects.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/endpoint_ids.h"
+#include "storage/table/kept_keys.h"
 #include "storage/table/numbered_rows.h"
 #include "storage/table/row_filter.h"
 
@@ -410,6 +411,7 @@ Status MutationBuilder::settle(Table& table, Row row, PendingRows::Table& out) {
     change.row = *std::move(now);
     if (was_there) {
       change.kind = ChangeKind::update;
+      if (type.is_schemaless) note_kept_keys(before.row, change);
       (table.is_edge ? counts_.edges_updated : counts_.nodes_updated) += 1;
     } else {
       (table.is_edge ? counts_.edges_inserted : counts_.nodes_inserted) += 1;

@@ -11,6 +11,7 @@
 #include "storage/schema/schemaless.h"
 #include "storage/table/effects.h"
 #include "storage/table/embedded_vectors.h"
+#include "storage/table/kept_keys.h"
 #include "storage/table/mutation_builder.h"
 #include "storage/table/schemaless_row.h"
 
@@ -170,6 +171,16 @@ Result<std::uint64_t> MutationBuilder::edit(TableId table_id, std::string_view i
   if (tuples != all_unique_tuples(*table.type, row)) table.changes_tuples = true;
   for (const Value& value : row.values) bytes += base::memory_of(value);
   table.edited.push_back({ChangeKind::update, stored->stamp, std::move(row)});
+  if (!table.type->is_schemaless) return bytes;
+  // edit_members() has left only the members that differ. Other values may be whole columns.
+  const bool sets_document = std::ranges::count(changes.assigned, schema::kPropertiesProperty,
+                                                &std::pair<std::size_t, Value>::first) > 0;
+  const auto keeps = [&](std::string_view name) {
+    return !sets_document &&
+           !std::ranges::binary_search(changes.members, name, {},
+                                       &std::pair<std::string_view, Value>::first);
+  };
+  note_kept_keys(!has_new_values, std::cref(keeps), table.edited.back());
   return bytes;
 }
 

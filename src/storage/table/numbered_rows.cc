@@ -164,10 +164,11 @@ std::string_view NumberedRows::id(RowNumber row) const {
   return row < base_->end() ? base_->id(row) : deltas_[row]->row.id;
 }
 
-Status NumberedRows::load(RowNumber row, std::optional<std::size_t> property) const {
+Status NumberedRows::load(RowNumber row, std::optional<std::size_t> property,
+                          std::string_view name) const {
   if (row >= base_->end() || deltas_[row] != nullptr) return Unit{};
   const RowBlock& block = base_->block_of(row);
-  return block.source->load({block.batch, row - block.first}, property);
+  return block.source->load({block.batch, row - block.first}, property, name);
 }
 
 RowNumber NumberedRows::find_added(std::string_view id) const {

@@ -88,7 +88,7 @@ class NumberedRows {
   }
   std::string_view id(RowNumber row) const;
   /// Fragment::load() of a row that is in a fragment.
-  Status load(RowNumber row, std::optional<std::size_t> property) const;
+  Status load(RowNumber row, std::optional<std::size_t> property, std::string_view name = {}) const;
   /// Of a live row; kNoRow if there is none.
   RowNumber find(std::string_view id) const;
 

@@ -7,6 +7,7 @@
 
 #include "base/util/assert.h"
 #include "base/value/document.h"
+#include "base/value/float_elements.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/change_builder.h"
@@ -35,20 +36,6 @@ Value value_of_cell(const CellView& cell) {
     case CellView::Kind::kDocument: return *columnar::decode_document(cell.bytes);  // T13
     default: return cell.value;
   }
-}
-
-/// Whether the properties of a schemaless row are valid, as far as that shows without decoding
-/// them.
-bool has_only_plain_members(std::string_view document) {
-  constexpr std::size_t kBytesMax = std::size_t{1} << 20U;
-  using enum columnar::DocumentView::Kind;
-  bool is_plain = document.size() <= kBytesMax;
-  const auto check = [&](std::string_view, std::string_view value) {
-    const auto kind = columnar::view_document(value).kind;
-    is_plain = is_plain && (kind == kString || kind == kInteger || kind == kFloat ||
-                            kind == kBool || kind == kDate || kind == kDateTime);
-  };
-  return columnar::for_each_member(document, check) && is_plain;
 }
 
 bool is_unique_label(const schema::RecordType& type, std::string_view label) {
@@ -153,13 +140,41 @@ std::size_t RowViewReader::read_cell(std::string_view values, base::ByteReader& 
   return property;
 }
 
-bool RowViewReader::is_valid(std::size_t property) const {
-  const CellView& cell = view_.cells[property];
+bool RowViewReader::take_plain_document(CellView& cell) {
+  constexpr std::size_t kBytesMax = std::size_t{1} << 20U;
+  using enum columnar::DocumentView::Kind;
+  bool is_plain = cell.bytes.size() <= kBytesMax;
+  // The members from `kept` up to `next` are still to be copied, if any is null.
+  std::size_t kept = 0;
+  std::size_t next = 1;
+  document_.clear();
+  const auto check = [&](std::string_view, std::string_view value) {
+    const columnar::DocumentView view = columnar::view_document(value);
+    const auto end = static_cast<std::size_t>(value.data() + value.size() - cell.bytes.data());
+    if (view.kind == kNull) {
+      document_.append(cell.bytes.substr(kept, next - kept));
+      kept = end;
+    } else if (view.kind == kList) {
+      is_plain = is_plain && columnar::take_floats(view.bytes, [](double) {}).empty();
+    } else {
+      is_plain =
+          is_plain && (view.kind == kString || view.kind == kInteger || view.kind == kFloat ||
+                       view.kind == kBool || view.kind == kDate || view.kind == kDateTime);
+    }
+    next = end;
+  };
+  if (!columnar::for_each_member(cell.bytes, check) || !is_plain) return false;
+  if (kept > 0) cell.bytes = document_.append(cell.bytes.substr(kept));
+  return true;
+}
+
+bool RowViewReader::is_valid(std::size_t property) {
+  CellView& cell = view_.cells[property];
   if (cell.is_null) return type_.properties[property].type.nullable && !type_.is_schemaless;
   if (cell.kind < CellView::Kind::kDocument) return !type_.is_schemaless || !cell.bytes.empty();
   if (cell.kind == CellView::Kind::kValue)
     return !labels_.empty() || is_valid_value(property, cell.value);
-  return (type_.is_schemaless && has_only_plain_members(cell.bytes)) ||
+  return (type_.is_schemaless && take_plain_document(cell)) ||
          is_valid_value(property, value_of_cell(cell));
 }
 

@@ -51,7 +51,9 @@ class RowViewReader {
 
  private:
   std::size_t read_cell(std::string_view values, base::ByteReader& in);
-  bool is_valid(std::size_t property) const;
+  /// False unless the members are known to be valid. It drops those that are null.
+  bool take_plain_document(CellView& cell);
+  bool is_valid(std::size_t property);
   bool is_valid_value(std::size_t property, const Value& value) const;
   std::string_view generated_id(std::string_view bytes);
 
@@ -61,6 +63,8 @@ class RowViewReader {
   RowView view_;
   /// The encoding of the labels in `view_` if they are valid. Most rows repeat them.
   std::string labels_;
+  /// The properties in `view_`, if the row has null members.
+  std::string document_;
   Ulid ulid_;
   std::string id_ = Ulid().to_string();
 };

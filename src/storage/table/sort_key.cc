@@ -171,6 +171,8 @@ void append_sort_key(std::string& out, const Value& value, std::size_t size_max)
   put_key_type(out, KeyType::null);
 }
 
+void append_integer_key(std::string& out, std::int64_t number) { put_integer(out, number); }
+
 void append_text_key(std::string& out, std::string_view text) {
   put_terminated(out, KeyType::string, text);
 }

@@ -20,6 +20,7 @@ inline constexpr char kDateTimeKeyTypes[] = {0x30, 0x31};
 /// Only the first `size_max` bytes of `out` are valid afterwards; the rest may be incomplete.
 void append_sort_key(std::string& out, const Value& value,
                      std::size_t size_max = std::string::npos);
+void append_integer_key(std::string& out, std::int64_t number);
 /// The key of a string.
 void append_text_key(std::string& out, std::string_view text);
 /// What the keys of all strings that start with `prefix` have in common.

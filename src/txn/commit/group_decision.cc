@@ -10,6 +10,7 @@
 #include "base/util/assert.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
+#include "storage/table/kept_keys.h"
 #include "txn/commit/branch_change.h"
 #include "txn/commit/change_format.h"
 #include "txn/commit/conditions.h"
@@ -389,6 +390,8 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   const bool may_convert = member.change->catalog != nullptr &&
                            heads_.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless();
   require_format(required_format(*member.change, may_convert, static_cast<bool>(member.commit)));
+  if (member.change->pins.empty() && table::has_kept_keys(member.change->built.changes))
+    require_format(table::kKeptKeysFormat);
   require_format(format_of_conversions(*member.change, *heads_.catalogs));
   for (const DomainRequest& request : member.change->operations) {
     require_format((*parts_.domains.requested(request.domain))->format());

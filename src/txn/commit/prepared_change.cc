@@ -7,6 +7,7 @@
 #include "base/util/assert.h"
 #include "storage/state/keys.h"
 #include "storage/state/registry.h"
+#include "storage/table/kept_keys.h"
 #include "txn/commit/replay.h"
 
 namespace braid::commit {
@@ -33,6 +34,7 @@ Result<bool> prepare_inline(PreparedChange& change, const table::Image& image, e
   change.encoded = {};
   change.changes_section = {};
   if (change.built.changes.row_count() > budget.rows_max) return false;
+  table::forget_few_kept_keys(change.built.changes);
   table::EncodedChangeSet encoded = table::encode(change.built.changes, change.schema(image));
   if (encoded.bytes.size() > budget.bytes_max) return false;
   change.encoded = std::move(encoded);

@@ -148,7 +148,7 @@ class SelectedRows {
   Result<bool> read_labels(const RowColumns& newest, const RowColumns* replaced) {
     const bool is_edge = current_->types().after.is_edge;
     labels_.clear();
-    BRAID_TRY(newest.labels(is_edge, labels_));
+    BRAID_TRY(newest.labels(labels_));
     joined_labels_.clear();
     for (const std::string_view label : labels_) {
       if (!joined_labels_.empty()) joined_labels_ += ':';
@@ -157,7 +157,7 @@ class SelectedRows {
     const bool is_shown = admits(selection_.shown_types, joined_labels_);
     if (is_shown && selection_.types.empty()) return true;
     if (!is_shown && selection_.has_exact_types) return false;
-    if (replaced != nullptr) BRAID_TRY(replaced->labels(is_edge, labels_));
+    if (replaced != nullptr) BRAID_TRY(replaced->labels(labels_));
     const auto has_one_of = [&](const std::vector<std::string>& names) {
       return names.empty() || std::ranges::find_first_of(labels_, names) != labels_.end();
     };

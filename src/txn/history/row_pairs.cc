@@ -91,7 +91,7 @@ Result<std::string_view> RowColumns::end(table::IdColumn which, std::string& scr
   return std::string_view(which == table::IdColumn::src ? decoded_->src : decoded_->dst);
 }
 
-Status RowColumns::labels(bool is_edge, std::vector<std::string_view>& out) const {
+Status RowColumns::labels(std::vector<std::string_view>& out) const {
   if (decoded_) {
     const Value& column = decoded_->values[schema::kLabelsProperty];
     const auto* const list = column.as<Value::List>();
@@ -100,16 +100,7 @@ Status RowColumns::labels(bool is_edge, std::vector<std::string_view>& out) cons
     }
     return Unit{};
   }
-  const auto& [fragment, place] = *in_fragment_;
-  BRAID_ASSIGN(const auto* const names, fragment->values_at(place, schema::kLabelsProperty));
-  if (names == nullptr || names->is_null(place.row)) return Unit{};
-  if (is_edge) {
-    out.push_back(names->bytes(place.row));
-    return Unit{};
-  }
-  const columnar::arrow::ListRange range = names->list(place.row);
-  for (std::size_t i = 0; i < range.size; ++i) out.push_back(names->child().bytes(range.begin + i));
-  return Unit{};
+  return in_fragment_->fragment->labels(in_fragment_->place, out);
 }
 
 /// Looks nodes up until that has cost as much as listing all the visible ones.

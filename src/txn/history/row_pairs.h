@@ -34,7 +34,7 @@ class RowColumns {
   /// An endpoint of an edge. It may point into `scratch`.
   Result<std::string_view> end(table::IdColumn which, std::string& scratch) const;
   /// Appends table::labels_or_type(). The views live as long as this object.
-  Status labels(bool is_edge, std::vector<std::string_view>& out) const;
+  Status labels(std::vector<std::string_view>& out) const;
 
  private:
   friend class TableReader;

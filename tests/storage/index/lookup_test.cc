@@ -290,8 +290,8 @@ TEST_F(Lookups, WithWrongEntriesUnderValidChecksumsThenVerifyReportsThem) {
     index::IndexFileWriter writer(identity);
     index::IndexBlock block;
     for (std::uint64_t i = 0; i < file.entries(); ++i) {
-      EXPECT_GOOD(file.read(i / index::kBlockEntries, block));
-      const std::size_t at = (i % index::kBlockEntries) ^ entry_mask;
+      EXPECT_GOOD(file.read(i / file.block_entries(), block));
+      const std::size_t at = (i % file.block_entries()) ^ entry_mask;
       writer.append(block.key(at), block.ordinal(at) ^ row_mask);
     }
     EXPECT_GOOD(env::replace_file(env::real_env().files, path, std::move(writer).finish()));

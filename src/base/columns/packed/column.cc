@@ -6,6 +6,8 @@
 
 #include "base/columns/arrow/ipc_reader.h"
 #include "base/columns/arrow/property_column.h"
+#include "base/columns/packed/coded_lists.h"
+#include "base/columns/packed/shredded_documents.h"
 #include "base/columns/packed/text_page.h"
 #include "base/env/cache_memory.h"
 #include "base/util/hash.h"
@@ -19,10 +21,8 @@ constexpr std::uint64_t kExpansionMax = 300;
 // A read in place costs about as much as decoding this many rows.
 constexpr std::size_t kDecodedRowsPerRead = 32;
 constexpr std::uint8_t kSingleTextsPerPageMax = 16;
-
-Error damaged_column() {
-  return {ErrorCode::corrupt, "a column of a fragment is not what was written"};
-}
+// Passes over all rows decompress a page once each, and keep nothing.
+constexpr std::uint8_t kDecompressionsPerPageMax = 6;
 
 arrow::Buffer new_buffer(std::size_t size_bytes, bool is_kept) {
   if (is_kept) {
@@ -72,8 +72,14 @@ Value integer_value(ScalarKind kind, std::uint64_t bits) {
 
 }  // namespace
 
+Column::Column(arrow::ArrayPointer array)
+    : parts_(array->parts()), array_(std::move(array)), whole_(array_.get()) {}
+
+Column::Column(arrow::ArrayParts parts) : parts_(std::move(parts)) {}
+
+Column::~Column() = default;
+
 std::uint64_t Column::header_size(std::string_view bytes) {
-  constexpr std::uint64_t kSizeAndSumBytes = 12;
   return kSizeAndSumBytes + std::min<std::uint64_t>(base::ByteReader(bytes).u64(), bytes.size());
 }
 
@@ -106,6 +112,7 @@ Status Column::read_header(const arrow::Buffer& header) {
   if (shift_ > 10 || parts_.null_count > rows()) return damaged_column();
   if (parts_.null_count > 0)
     parts_.validity = {in.raw(arrow::bitmap_bytes(rows())), header.owner()};
+  if (encoding_ == Encoding::lists || encoding_ == Encoding::documents) return read_nested(in);
   if (encoding_ == Encoding::dictionary && parts_.type.id() == arrow::TypeId::utf8) {
     BRAID_TRY(read_dictionary(header, in));
   } else if (encoding_ != encoding_of(parts_.type.id())) {
@@ -124,6 +131,19 @@ Status Column::read_header(const arrow::Buffer& header) {
     return damaged_column();
   states_ = std::vector<std::atomic<std::uint8_t>>(pages);
   return Unit{};
+}
+
+Status Column::read_nested(base::ByteReader& in) {
+  if (encoding_ == Encoding::lists) {
+    BRAID_ASSIGN(auto lists, CodedLists::open(in, *this, pages_, load_));
+    lists_ = lists.get();
+    nested_ = std::move(lists);
+  } else {
+    BRAID_ASSIGN(auto documents, ShreddedDocuments::open(in, *this, pages_, load_));
+    documents_ = documents.get();
+    nested_ = std::move(documents);
+  }
+  return base::is_zero(in.raw(in.remaining())) && !in.failed() ? Status(Unit{}) : damaged_column();
 }
 
 Status Column::read_dictionary(const arrow::Buffer& header, base::ByteReader& in) {
@@ -166,12 +186,14 @@ Result<std::string_view> Column::checked_page(std::size_t page) const {
 }
 
 Status Column::check(std::size_t row) const {
+  if (nested_ != nullptr) return nested_->check(row);
   if (!states_.empty()) BRAID_TRY(checked_page(row >> shift_));
   return Unit{};
 }
 
 Status Column::check() const {
   BRAID_TRY(load_all());
+  if (nested_ != nullptr) return nested_->check();
   for (std::size_t page = 0; page < states_.size(); ++page) BRAID_TRY(checked_page(page));
   return Unit{};
 }
@@ -247,7 +269,13 @@ Status Column::decode_kept(std::size_t begin, std::size_t end) const {
 Result<const arrow::Array*> Column::all() const {
   if (const arrow::Array* const whole = whole_) return whole;
   BRAID_TRY(load_all());
-  BRAID_TRY(decode_kept(0, states_.size()));
+  if (nested_ != nullptr) {
+    BRAID_ASSIGN(arrow::ArrayPointer assembled, nested_->assemble(*this));
+    const env::Lock lock(mutex_);
+    if (array_ == nullptr) array_ = std::move(assembled);
+  } else {
+    BRAID_TRY(decode_kept(0, states_.size()));
+  }
   whole_ = array_.get();
   return array_.get();
 }
@@ -270,8 +298,9 @@ bool Column::is_page_due(std::size_t page) const {
 
 Result<std::string_view> Column::kept_text(std::size_t row) const {
   BRAID_ASSERT(row < rows());
+  if (nested_ != nullptr) BRAID_TRY(all());
   const std::size_t page = row >> shift_;
-  if (encoding_ == Encoding::arrow || has(page, kDecoded)) return array_->bytes(row);
+  if (states_.empty() || has(page, kDecoded)) return array_->bytes(row);
   BRAID_ASSIGN(const std::string_view bytes, checked_page(page));
   if ((encoding_ == Encoding::text && TextPage(bytes, rows_in(page)).is_compressed()) ||
       is_page_due(page)) {
@@ -286,7 +315,7 @@ Result<std::string_view> Column::kept_text(std::size_t row) const {
 }
 
 Result<const arrow::Array*> Column::around(std::size_t row) const {
-  if (const arrow::Array* const whole = whole_) return whole;
+  if (whole_ != nullptr || nested_ != nullptr) return all();
   BRAID_ASSERT(row < rows());
   const std::size_t page = row >> shift_;
   if (!has(page, kDecoded)) BRAID_TRY(decode_kept(page, page + 1));
@@ -296,6 +325,7 @@ Result<const arrow::Array*> Column::around(std::size_t row) const {
 Result<arrow::ArrayPointer> Column::copy() const {
   if (whole_ != nullptr) return array_;
   BRAID_TRY(load_all());
+  if (nested_ != nullptr) return nested_->assemble(*this);
   BRAID_ASSIGN(arrow::ArrayPointer array, allocate(false));
   for (std::size_t page = 0; page < states_.size(); ++page) {
     BRAID_TRY(decode(page, *array));
@@ -314,6 +344,15 @@ Result<std::uint64_t> Column::number(std::size_t row) const {
 
 Result<std::string_view> Column::text(std::size_t row, std::string& scratch) const {
   BRAID_ASSERT(row < rows());
+  if (documents_ != nullptr) {
+    scratch.clear();
+    if (is_null(row)) return std::string_view();
+    base::ByteWriter out(std::move(scratch));
+    const Status appended = documents_->append(row, out);
+    scratch = std::move(out).take();
+    BRAID_TRY(appended);
+    return std::string_view(scratch);
+  }
   const std::size_t page = row >> shift_;
   if (encoding_ == Encoding::arrow || has(page, kDecoded)) return array_->bytes(row);
   if (encoding_ == Encoding::dictionary) {
@@ -324,8 +363,21 @@ Result<std::string_view> Column::text(std::size_t row, std::string& scratch) con
   BRAID_ASSIGN(const std::string_view bytes, checked_page(page));
   const TextPage texts(bytes, rows_in(page));
   if (!texts.is_compressed()) return texts.text(within_page(row), scratch);
+  BRAID_ASSIGN(const auto found, compressed_text(texts, row, scratch));
+  if (found) return *found;
+  BRAID_TRY(decode_kept(page, page + 1));
+  return array_->bytes(row);
+}
+
+Result<std::optional<std::string_view>> Column::compressed_text(const TextPage& texts,
+                                                                std::size_t row,
+                                                                std::string& scratch) const {
+  const std::size_t page = row >> shift_;
   const env::Lock lock(mutex_);
   if (std::exchange(last_page_, SIZE_MAX) != page) {
+    page_reads_.resize(states_.size());
+    if (page_reads_[page] >= kDecompressionsPerPageMax) return std::nullopt;
+    ++page_reads_[page];
     last_texts_.resize(entry(page + 1).text_end - entry(page).text_end);
     std::array<std::uint32_t, kRunValuesMax> ends;
     if (!texts.unpack(last_texts_, ends.data())) return damaged_column();
@@ -336,7 +388,7 @@ Result<std::string_view> Column::text(std::size_t row, std::string& scratch) con
   } else {
     std::string().swap(last_texts_);
   }
-  return std::string_view(scratch);
+  return std::optional<std::string_view>(scratch);
 }
 
 Result<std::size_t> Column::lower_bound(std::string_view target) const {
@@ -387,6 +439,10 @@ Status Column::keys(std::uint64_t* out) const {
 Result<Value> Column::value(const PropertyType& type, std::size_t row) const {
   BRAID_ASSERT(row < rows());
   if (is_null(row)) return Value();
+  if (lists_ != nullptr) {
+    BRAID_ASSIGN(const std::size_t entry, lists_->entry_of(row));
+    return arrow::value_at(lists_->entries(), type, entry);
+  }
   if (encoding_ == Encoding::arrow && type.kind != ScalarKind::json)
     return arrow::value_at(*array_, type, row);
   if (encoding_ == Encoding::integers) {

@@ -13,6 +13,7 @@
 #include <forward_list>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -29,7 +30,22 @@ namespace braid::columnar::packed {
 
 inline constexpr std::size_t kColumnRowsMax = 65'536;
 
-enum class Encoding : std::uint8_t { arrow = 0, integers = 1, text = 2, dictionary = 3 };
+/// What precedes the header of a column.
+inline constexpr std::size_t kSizeAndSumBytes = 12;
+
+enum class Encoding : std::uint8_t {
+  arrow = 0,
+  integers = 1,
+  text = 2,
+  dictionary = 3,
+  lists = 4,      ///< coded_lists.h
+  documents = 5,  ///< shredded_documents.h
+};
+
+class CodedLists;
+class NestedColumn;
+class ShreddedDocuments;
+class TextPage;
 
 /// The encoding of a type, unless a dictionary is better.
 Encoding encoding_of(arrow::TypeId type);
@@ -37,6 +53,9 @@ Encoding encoding_of(arrow::TypeId type);
 /// The size of the result is a multiple of 64. A column that `is_searched` is not compressed, so
 /// that single rows are cheap to read. Requires: a builder's array of 1 to kColumnRowsMax rows.
 Result<std::string> encode_column(const arrow::ArrayPointer& array, bool is_searched);
+// The parts of encode_column() that the writers of nested columns share.
+base::ByteWriter begin_header(Encoding encoding, unsigned page_shift, const arrow::Array& array);
+std::string join_column(std::string_view header, std::string_view pages);
 
 class Column {
  public:
@@ -50,12 +69,19 @@ class Column {
                                                     const arrow::DataType& type, std::size_t rows,
                                                     LoadPage load = nullptr);
   /// Wraps an array that needs no decoding.
-  explicit Column(arrow::ArrayPointer array)
-      : parts_(array->parts()), array_(std::move(array)), whole_(array_.get()) {}
+  explicit Column(arrow::ArrayPointer array);
   /// For open().
-  explicit Column(arrow::ArrayParts parts) : parts_(std::move(parts)) {}
+  explicit Column(arrow::ArrayParts parts);
+  ~Column();
+  Column(const Column&) = delete;
+  Column& operator=(const Column&) = delete;
 
   std::size_t rows() const { return parts_.length; }
+  const arrow::DataType& type() const { return parts_.type; }
+  /// Null unless it has that encoding. All other functions work on such a column too, but those
+  /// that return an array or keep a text first put all of its rows together.
+  const CodedLists* lists() const { return lists_; }
+  const ShreddedDocuments* documents() const { return documents_; }
   /// A text column may be a dictionary with u16 codes.
   Result<const arrow::Array*> all() const BRAID_EXCLUDES(mutex_);
   /// Counts reads of single rows. Null until they have cost about as much as all().
@@ -97,6 +123,7 @@ class Column {
   static constexpr std::uint8_t kDecoded = 2;
 
   Status read_header(const arrow::Buffer& header);
+  Status read_nested(base::ByteReader& in);
   Status read_dictionary(const arrow::Buffer& header, base::ByteReader& in);
   /// Entry `page` has the start of that page, and the next entry its end and checksum.
   PageEntry entry(std::size_t index) const;
@@ -111,6 +138,10 @@ class Column {
   Status load_all() const { return load_ == nullptr ? Status(Unit{}) : load_({}); }
   /// Counts a read. Whether the page should be decoded for it.
   bool is_page_due(std::size_t page) const BRAID_EXCLUDES(mutex_);
+  /// Nothing if the page has been decompressed so often that it should be kept.
+  Result<std::optional<std::string_view>> compressed_text(const TextPage& texts, std::size_t row,
+                                                          std::string& scratch) const
+      BRAID_EXCLUDES(mutex_);
   Result<arrow::ArrayPointer> allocate(bool is_kept) const;
   /// Leaves the offsets that the page shares with its neighbours to the caller.
   Status decode(std::size_t page, const arrow::Array& out) const;
@@ -124,13 +155,17 @@ class Column {
   std::string_view entries_;
   arrow::Buffer pages_;
   LoadPage load_;
+  /// If it is set, so is one of the two pointers, and there are no pages.
+  std::unique_ptr<const NestedColumn> nested_;
+  const CodedLists* lists_ = nullptr;
+  const ShreddedDocuments* documents_ = nullptr;
   mutable env::Mutex mutex_;
   /// Set once under the mutex, before any page is marked as decoded.
   mutable arrow::ArrayPointer array_;
   mutable std::atomic<const arrow::Array*> whole_{nullptr};
   mutable std::vector<std::atomic<std::uint8_t>> states_;
   mutable std::atomic<std::size_t> reads_{0};
-  /// The copies that kept_text() has made, and its calls for each page that is not decoded.
+  /// The copies that kept_text() has made, and the costly reads of each page that is not decoded.
   mutable std::forward_list<std::string> kept_texts_ BRAID_GUARDED_BY(mutex_);
   mutable std::vector<std::uint8_t> page_reads_ BRAID_GUARDED_BY(mutex_);
   /// The compressed page that text() read last.

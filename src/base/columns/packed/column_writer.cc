@@ -31,6 +31,10 @@ std::optional<TextCodes> text_codes_of(const arrow::Array& array) {
   std::size_t bytes = 0;
   for (std::size_t row = 0; row < array.length(); ++row) {
     const std::string_view text = array.bytes(row);
+    if (row > 0 && text == out.entries[out.codes.back()]) {
+      out.codes.push_back(out.codes.back());
+      continue;
+    }
     std::size_t at = base::xxh3_128(text).low % (2 * kDictionaryEntriesMax);
     while (slots[at] != UINT16_MAX && out.entries[slots[at]] != text)
       at = (at + 1) % (2 * kDictionaryEntriesMax);
@@ -47,28 +51,12 @@ std::optional<TextCodes> text_codes_of(const arrow::Array& array) {
   return out;
 }
 
-std::string join_column(std::string_view header, std::string_view pages) {
-  base::ByteWriter out;
-  out.reserve(arrow::padded(12 + header.size() + pages.size()));
-  out.u64(header.size());
-  out.u32(base::crc32c(header));
-  out.raw(header);
-  out.raw(pages);
-  std::string bytes = std::move(out).take();
-  bytes.resize(arrow::padded(bytes.size()));
-  return bytes;
-}
-
 class PageWriter {
  public:
   PageWriter(const arrow::Array& array, Encoding encoding) : array_(array) {
     const std::size_t text_bytes = encoding == Encoding::text ? array.parts().values.size() : 0;
     while (shift_ > 0 && (text_bytes << shift_) / array.length() > kTextPageBytes) --shift_;
-    header_.u8(static_cast<std::uint8_t>(encoding));
-    header_.u8(static_cast<std::uint8_t>(shift_));
-    header_.varint(array.null_count());
-    if (array.null_count() > 0)
-      header_.raw(array.parts().validity.bytes().substr(0, arrow::bitmap_bytes(array.length())));
+    header_ = begin_header(encoding, shift_, array);
   }
 
   template <class T>
@@ -145,6 +133,28 @@ Result<std::string> encode_as_stream(const arrow::ArrayPointer& array) {
 }
 
 }  // namespace
+
+base::ByteWriter begin_header(Encoding encoding, unsigned page_shift, const arrow::Array& array) {
+  base::ByteWriter header;
+  header.u8(static_cast<std::uint8_t>(encoding));
+  header.u8(static_cast<std::uint8_t>(page_shift));
+  header.varint(array.null_count());
+  if (array.null_count() > 0)
+    header.raw(array.parts().validity.bytes().substr(0, arrow::bitmap_bytes(array.length())));
+  return header;
+}
+
+std::string join_column(std::string_view header, std::string_view pages) {
+  base::ByteWriter out;
+  out.reserve(arrow::padded(12 + header.size() + pages.size()));
+  out.u64(header.size());
+  out.u32(base::crc32c(header));
+  out.raw(header);
+  out.raw(pages);
+  std::string bytes = std::move(out).take();
+  bytes.resize(arrow::padded(bytes.size()));
+  return bytes;
+}
 
 Encoding encoding_of(arrow::TypeId type) {
   using enum arrow::TypeId;

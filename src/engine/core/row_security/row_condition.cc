@@ -156,7 +156,7 @@ Result<datum::Datum> RowCondition::read_field(const algebra::Expression& field,
     return stored.property(*type_.record, field.names[0], statement_.f32_as);
   std::vector<std::string_view> labels;
   if (type_->is_schemaless) {
-    BRAID_TRY(stored.labels(type_.is_edge, labels));
+    BRAID_TRY(stored.labels(labels));
   } else {
     labels.emplace_back(type_->name);
     if (const schema::NodeType* const node = type_.node())

@@ -63,7 +63,7 @@ class PolicyFilter final : public table::RowFilter {
     exec::ImageViews unused(views_);  // conditions read no other rows
     const runtime::Source source{image.whole(), unused, indexes_};
     for (const auto& [name, conditions] : rules_->at(table)) {
-      BRAID_ASSIGN(const std::vector<std::size_t> named, rows_named(table, name, rows));
+      BRAID_ASSIGN(const std::vector<std::size_t> named, rows_named(name, rows));
       if (named.empty()) continue;
       std::vector<Row> subject;
       subject.reserve(named.size());
@@ -109,16 +109,15 @@ class PolicyFilter final : public table::RowFilter {
 
  private:
   /// The positions of the rows that have this label or type.
-  Result<std::vector<std::size_t>> rows_named(TableId table, std::string_view name,
+  Result<std::vector<std::size_t>> rows_named(std::string_view name,
                                               std::span<const Row> rows) const {
-    const bool is_edge = schema_->edge_type(table) != nullptr;
     std::vector<std::size_t> named;
     std::vector<std::string_view> labels;
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (schema_->is_schemaless()) {
         labels.clear();
         const runtime::StoredRow stored{rows[i].image, rows[i].block, rows[i].offset};
-        BRAID_TRY(stored.labels(is_edge, labels));
+        BRAID_TRY(stored.labels(labels));
         if (std::ranges::find(labels, name) == labels.end()) continue;
       }
       named.push_back(i);

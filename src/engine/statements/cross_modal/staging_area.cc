@@ -14,6 +14,7 @@
 #include "storage/table/conflict_terms.h"
 #include "storage/table/effects.h"
 #include "storage/table/embedded_vectors.h"
+#include "storage/table/kept_keys.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/row_hash.h"
 #include "txn/commit/record_time.h"
@@ -387,6 +388,7 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
         if (!is_changed) continue;
         hash.replace(type, is_edge, &before->row, &after->row);
         rows.push_back({table::ChangeKind::update, before->stamp, std::move(after->row)});
+        if (type.is_schemaless) table::note_kept_keys(before->row, rows.back());
         ++(is_edge ? counts.edges_updated : counts.nodes_updated);
       } else if (after) {
         hash.replace(type, is_edge, nullptr, &after->row);

@@ -12,6 +12,7 @@
 #include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
 #include "engine/statements/stored_rows.h"
+#include "storage/table/kept_keys.h"
 #include "txn/commit/hold.h"
 #include "txn/commit/stored_points.h"
 #include "txn/domain/multi_graph/multi_graph_domain.h"
@@ -113,6 +114,7 @@ Result<multi_graph::Images> Draft::finish() {
   const table::Image& image = snapshot_->image().whole();
   if (commit::stores_point(built.changes)) BRAID_TRY(core().upgrade_format(columnar::kPointFormat));
   if (!built.marks.empty()) BRAID_TRY(core().upgrade_format(table::kMarksFormat));
+  table::forget_kept_keys(built.changes);  // the rows are reversed below
   images.marks = std::move(built.marks);
   images.counts = built.counts;
   images.after = table::encode(built.changes, image.schema()).bytes;

@@ -168,10 +168,8 @@ class BlockWriter {
   Result<Value> value_at(table::FragmentPlace place, std::size_t slot) const {
     const auto& label = request_.table.label;
     if (!label) return block_.source->value(place, slot);
-    BRAID_ASSIGN(const auto all, block_.source->bytes_at(place, schema::kPropertiesProperty));
-    BRAID_ASSIGN(const auto member,
-                 columnar::find_member(all.value_or(""), label->columns[slot].name));
-    return member ? columnar::decode_document(*member) : Value();
+    BRAID_ASSIGN(const auto member, block_.source->member(place, label->columns[slot].name));
+    return columnar::decode_view(member);
   }
 
   Status write_each_value(const Column& column) {

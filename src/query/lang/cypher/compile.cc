@@ -58,7 +58,7 @@ Status check_nestable(const SyntaxTree& tree, bool may_write) {
 
 Result<algebra::Statement> compile(std::string_view text, const schema::Schema& schema,
                                    std::span<const std::shared_ptr<const Procedure>> procedures,
-                                   algebra::ProcedureSignatures built_ins) {
+                                   algebra::ListProcedures built_ins) {
   BRAID_ASSIGN(std::vector<Token> tokens, tokenize(text));
   quote_registered_calls(tokens, procedures);
   SyntaxTree tree;
@@ -67,7 +67,7 @@ Result<algebra::Statement> compile(std::string_view text, const schema::Schema& 
 }
 
 Result<algebra::Statement> compile_inner(std::string_view text, const schema::Schema& schema,
-                                         algebra::ProcedureSignatures built_ins,
+                                         algebra::ListProcedures built_ins,
                                          const Surroundings& surroundings) {
   BRAID_ASSIGN(std::vector<Token> tokens, tokenize(text));
   SyntaxTree tree;

@@ -19,7 +19,7 @@ namespace braid::cypher {
 Result<algebra::Statement> compile(
     std::string_view text, const schema::Schema& schema,
     std::span<const std::shared_ptr<const Procedure>> procedures = {},
-    algebra::ProcedureSignatures built_ins = {});
+    algebra::ListProcedures built_ins = nullptr);
 
 /// What the statement that calls `apoc.cypher.*` passes to the inner statement.
 struct Surroundings {
@@ -39,7 +39,7 @@ struct Surroundings {
 /// Also refuses what cannot be a part of another statement, with `unsupported`, and a write without
 /// Surroundings::may_write, with `bad_request`.
 Result<algebra::Statement> compile_inner(std::string_view text, const schema::Schema& schema,
-                                         algebra::ProcedureSignatures built_ins,
+                                         algebra::ListProcedures built_ins,
                                          const Surroundings& surroundings);
 
 }  // namespace braid::cypher

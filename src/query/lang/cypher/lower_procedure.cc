@@ -178,7 +178,7 @@ std::vector<Expression> Lowerer::lower_arguments(const algebra::ProcedureSignatu
 const algebra::ProcedureSignature* Lowerer::find_implementation(const Term& term) const {
   const std::string_view prefix =
       term.kind == Term::Kind::aggregate ? algebra::kAggregatePrefix : algebra::kFunctionPrefix;
-  for (const algebra::ProcedureSignature* signature : built_ins_) {
+  for (const algebra::ProcedureSignature* signature : built_in_signatures()) {
     if (signature->name.starts_with(prefix) &&
         base::lower_case(signature->name.substr(prefix.size())) == term.name)
       return signature;
@@ -248,7 +248,7 @@ ResultColumns Lowerer::call_by_signature(const Clause& clause,
 }
 
 ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, Relation& out) {
-  for (const algebra::ProcedureSignature* signature : built_ins_) {
+  for (const algebra::ProcedureSignature* signature : built_in_signatures()) {
     if (signature->name == clause.name) return call_by_signature(clause, *signature, scope, out);
   }
   if (std::ranges::count(kSetVectorProcedures, clause.name) > 0)
@@ -269,7 +269,7 @@ ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, R
     NameSet known(std::begin(kSearchProcedures), std::end(kSearchProcedures));
     for (const BuiltInProcedure& procedure : kBuiltInProcedures) known.insert(procedure.name);
     for (const auto& procedure : procedures_) known.insert(procedure->name);
-    for (const auto* signature : built_ins_) {
+    for (const auto* signature : built_in_signatures()) {
       if (signature->name.find(' ') == std::string::npos) known.insert(signature->name);
     }
     const Error error = datum::fault("ProcedureError", "ProcedureNotFound",

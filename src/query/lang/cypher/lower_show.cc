@@ -220,8 +220,9 @@ ResultColumns Lowerer::list_library(const Clause& clause, const Scope& scope, Re
   ResultColumns columns;
   Datum::List rows;
   for (const bool is_function : {false, true}) {
-    for (const auto& [name, routine] :
-         is_function ? all_functions(built_ins_) : all_procedures(built_ins_, procedures_)) {
+    for (const auto& [name, routine] : is_function
+                                           ? all_functions(built_in_signatures())
+                                           : all_procedures(built_in_signatures(), procedures_)) {
       if (!name.starts_with(library)) continue;
       Datum::List values;
       for (auto& [column, value] : library_row(name, routine, is_function)) {
@@ -241,8 +242,9 @@ ResultColumns Lowerer::list_library(const Clause& clause, const Scope& scope, Re
 
 ResultColumns Lowerer::list_routines(const Clause& clause, Relation& out) {
   const bool lists_functions = clause.name.ends_with("functions");
-  const ShownRoutines routines =
-      lists_functions ? all_functions(built_ins_) : all_procedures(built_ins_, procedures_);
+  const ShownRoutines routines = lists_functions
+                                     ? all_functions(built_in_signatures())
+                                     : all_procedures(built_in_signatures(), procedures_);
   ResultColumns columns;
   Datum::List rows;
   for (const auto& [name, routine] : routines) {

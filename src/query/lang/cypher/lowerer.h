@@ -64,8 +64,8 @@ class Lowerer {
  public:
   Lowerer(const schema::Schema& schema,
           std::span<const std::shared_ptr<const Procedure>> procedures,
-          algebra::ProcedureSignatures built_ins)
-      : schema_(schema), procedures_(procedures), built_ins_(built_ins) {}
+          algebra::ListProcedures built_ins)
+      : schema_(schema), procedures_(procedures), list_built_ins_(built_ins) {}
 
   Result<algebra::Statement> lower_statement(const SyntaxTree& tree,
                                              const Surroundings& surroundings = {});
@@ -268,7 +268,10 @@ class Lowerer {
 
   const schema::Schema& schema_;
   std::span<const std::shared_ptr<const Procedure>> procedures_;
-  algebra::ProcedureSignatures built_ins_;
+  algebra::ProcedureSignatures built_in_signatures() const {
+    return list_built_ins_ == nullptr ? algebra::ProcedureSignatures() : list_built_ins_();
+  }
+  algebra::ListProcedures list_built_ins_;
   algebra::Statement statement_;
   std::optional<Error> error_;
   std::map<std::string, std::size_t> parameters_;

@@ -147,7 +147,8 @@ void GraphView::plan_reads(const Column& elements, std::optional<std::string_vie
       position = reader->type().is_schemaless ? schema::kPropertiesProperty
                                               : reader->type().property_index(*name);
     }
-    if (position || !name) reader->plan_read(elements.bits()[i], position, reads);
+    if (position || !name)
+      reader->plan_read(elements.bits()[i], position, reads, name.value_or(""));
   }
 }
 
@@ -222,7 +223,7 @@ Result<std::span<const std::string_view>> GraphView::labels(Element element) {
     labels_.assign(draft->labels->begin(), draft->labels->end());
   } else if (reader.type().is_schemaless) {
     BRAID_ASSIGN(const StoredRow row, reader.row(element));
-    BRAID_TRY(row.labels(is_edge, labels_));
+    BRAID_TRY(row.labels(labels_));
   } else if (is_edge) {
     labels_.push_back(algebra::declared_name(*reader.edge_type()));
   } else {

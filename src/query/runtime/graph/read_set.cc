@@ -22,14 +22,14 @@ table::Term looked_up_term(TableId table, std::string_view property, const Datum
 
 bool may_be_found(const StoredRow& row, const schema::RecordType& type,
                   const std::vector<std::string>& properties,
-                  const std::unordered_set<std::uint64_t>& hashes, datum::F32As f32_as) {
+                  std::span<const std::uint64_t> sorted_hashes, datum::F32As f32_as) {
   std::vector<Datum> values;
   for (const std::string& name : properties) {
     auto value = row.property(type, name, f32_as);
     if (!value) return true;
     values.push_back(*std::move(value));
   }
-  return hashes.contains(hash_values(values));
+  return std::ranges::binary_search(sorted_hashes, hash_values(values));
 }
 
 }  // namespace
@@ -110,8 +110,12 @@ void ReadSet::add_search(const schema::RecordType& type, std::string_view label,
   Reads* const reads = partial(type.id);
   if (reads == nullptr || reads->labels.contains(label)) return;
   ++lookups_;
-  auto& hashes = reads->searches[{std::string(label), properties}];
-  hashes.insert(hash_values(values));
+  auto search = std::ranges::find_if(reads->searches, [&](const Search& each) {
+    return each.label == label && each.properties == properties;
+  });
+  if (search == reads->searches.end())
+    search = reads->searches.insert(search, {std::string(label), properties});
+  search->hashes.push_back(hash_values(values));
   if (type.is_schemaless) {
     table::TermQuery query;
     if (!label.empty()) query.label = table::label_term(type.id, label);
@@ -119,7 +123,15 @@ void ReadSet::add_search(const schema::RecordType& type, std::string_view label,
       query.values.push_back(looked_up_term(type.id, properties[i], values[i]));
     reads->terms.insert(std::move(query));
   }
-  if (hashes.size() > reads_max()) add_label(type.id, label);
+  if (search->hashes.size() <= std::max(reads_max(), search->distinct + (reads_max() / 2))) return;
+  search->remove_repeated();
+  if (search->distinct > reads_max()) add_label(type.id, label);
+}
+
+void ReadSet::Search::remove_repeated() {
+  std::ranges::sort(hashes);
+  hashes.erase(std::ranges::unique(hashes).begin(), hashes.end());
+  distinct = hashes.size();
 }
 
 void ReadSet::report(table::MutationBuilder& builder, const schema::Schema& schema,
@@ -137,11 +149,12 @@ void ReadSet::report(table::MutationBuilder& builder, const schema::Schema& sche
       builder.read_rows_like(std::move(labelled));
     }
     if (reads.searches.empty()) continue;
-    const auto may_mean = [searches = reads.searches, type = table::type_of(schema, id),
+    const auto searches = std::make_shared<std::vector<Search>>(reads.searches);
+    for (Search& search : *searches) search.remove_repeated();
+    const auto may_mean = [searches, type = table::type_of(schema, id),
                            f32_as](std::span<const table::RowImage> rows) {
       for (const table::RowImage& row : rows) {
-        for (const auto& [key, hashes] : searches) {
-          const auto& [label, properties] = key;
+        for (const auto& [label, properties, hashes, distinct] : *searches) {
           if (!label.empty() && !table::has_label_or_type(row, {&label, 1})) continue;
           if (may_be_found({&row}, *type, properties, hashes, f32_as)) return true;
         }

@@ -8,7 +8,6 @@
 #include <span>
 #include <string>
 #include <tuple>
-#include <unordered_set>
 #include <vector>
 
 #include "query/datum/convert.h"
@@ -52,6 +51,16 @@ class ReadSet {
   Status report_visibility(const Source& source, datum::Budget& budget) const;
 
  private:
+  struct Search {
+    std::string label;
+    std::vector<std::string> properties;
+    /// The hash_values() of what was looked for. They may repeat.
+    std::vector<std::uint64_t> hashes = {};
+    /// So many were left when the repeated ones were last removed.
+    std::size_t distinct = 0;
+
+    void remove_repeated();
+  };
   struct Reads {
     bool is_whole = false;
     std::vector<std::string> rows = {};
@@ -60,9 +69,7 @@ class ReadSet {
     /// How many of the rows and edges have no label that could stand for them.
     std::size_t unlabelled = 0;
     std::set<std::string, std::less<>> labels = {};
-    /// By label and properties.
-    std::map<std::pair<std::string, std::vector<std::string>>, std::unordered_set<std::uint64_t>>
-        searches = {};
+    std::vector<Search> searches = {};
     /// The same searches, in a schemaless table.
     std::set<table::TermQuery> terms = {};
   };

@@ -50,6 +50,7 @@ std::optional<index::Lookup> to_lookup(const algebra::IndexLookup& lookup, const
   index::Lookup out{lookup.table, lookup.by == By::label, lookup.properties};
   out.descending = lookup.descending;
   out.nulls_first = lookup.nulls_first;
+  out.label = lookup.label;
   for (const Datum& member : probe.equal) {
     std::optional<Value> value = storable(member);
     if (!value) return std::nullopt;
@@ -92,7 +93,10 @@ std::optional<std::string> RowFinder::id_of(const Probe& probe) const {
 Result<index::Lookup> RowFinder::most_selective(const index::Lookup& all) {
   constexpr std::uint64_t kFewRows = 4;
   const auto only = [&all](std::size_t member) {
-    return index::Lookup{all.table, false, {all.properties[member]}, {all.equal[member]}};
+    return index::Lookup{.table = all.table,
+                         .properties = {all.properties[member]},
+                         .equal = {all.equal[member]},
+                         .label = all.label};
   };
   if (std::exchange(rows_read_, 0) <= kFewRows && member_) return only(*member_);
   const Source& source = graph_.context().source;
@@ -181,6 +185,18 @@ std::size_t RowFinder::scan(std::size_t room, std::vector<Element>& out) {
   return made;
 }
 
+Status RowFinder::expect(std::size_t probes) {
+  // A limit may end the statement after a few of them.
+  constexpr std::size_t kProbesMin = 128;
+  const bool is_by_value =
+      lookup_.by <= By::key || (lookup_.by == By::properties && table_.type().is_schemaless);
+  if (probes < kProbesMin || !is_by_value || lookup_.equal.empty() ||
+      graph_.context().source.image.is_restricted())
+    return Unit{};
+  expected_ = probes;
+  return table_.count_lookup(probes);
+}
+
 Result<bool> RowFinder::find_in_views(const Probe& probe) {
   // Opening the stored index costs as much as hashing so many rows.
   constexpr std::size_t kWorkPerProbe = 64;
@@ -211,7 +227,8 @@ Result<bool> RowFinder::find_in_views(const Probe& probe) {
     return 256 +
            static_cast<double>(rows != nullptr ? rows->count() : table_.shared_rows()->count());
   };
-  ++probes_;
+  const std::size_t new_probes = std::max<std::size_t>(std::exchange(expected_, 0), 1);
+  probes_ += new_probes;
   indexes_.resize(probe.equal.size());
   bool is_found = false;
   bool lacks_view = false;
@@ -222,7 +239,7 @@ Result<bool> RowFinder::find_in_views(const Probe& probe) {
       return exec::DerivedViews::value_index(lookup_.table, lookup_.labels,
                                              lookup_.properties[member]);
     };
-    BRAID_TRY(indexes_[member].expect(kWorkPerProbe, context, key_of, cost_of));
+    BRAID_TRY(indexes_[member].expect(kWorkPerProbe * new_probes, context, key_of, cost_of));
     const auto& view = indexes_[member].view;
     lacks_view = lacks_view || view == nullptr;
     if (view == nullptr ||

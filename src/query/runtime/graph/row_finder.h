@@ -33,6 +33,8 @@ class RowFinder {
   Type element_type() const { return table_.edge_type() == nullptr ? Type::node : Type::edge; }
   /// For a lookup by id or key. Nothing if no row can have these values.
   std::optional<std::string> id_of(const Probe& probe) const;
+  /// Announces a batch of probes. If they are worth a view, the first of them already uses it.
+  Status expect(std::size_t probes);
   /// `may_scan`: see is_scanning().
   Status start(const Probe& probe, bool may_scan = false);
   /// kNoElement after the last row.
@@ -82,6 +84,8 @@ class RowFinder {
   std::vector<table::RowNumber> hashed_;
   std::vector<table::RowNumber> candidates_;
   std::size_t probes_ = 0;
+  /// Those of expect() that no view has been told of.
+  std::size_t expected_ = 0;
   bool is_hashed_ = false;
 };
 

@@ -17,7 +17,8 @@ namespace {
 
 class Stager {
  public:
-  Stager(GraphView& graph, table::MutationBuilder& builder) : graph_(graph), builder_(builder) {
+  Stager(GraphView& graph, table::MutationBuilder& builder, const env::Crew& crew)
+      : graph_(graph), builder_(builder), crew_(crew) {
     rows_.reserve(graph.changes().size());
     for (const auto& [position, changed] : graph.changes().tables) {  // nodes first
       const auto added = rows_.insert(rows_.end(), changed.rows.begin(), changed.rows.end());
@@ -42,6 +43,7 @@ class Stager {
     }
     for (const auto& [table, ids] : removed) BRAID_TRY(builder_.remove_all(table, ids));
     for (std::size_t i = 0; i < rows_.size(); ++i) {
+      if (i % kRowsAhead == 0) read_ahead(i);
       if (rows_[i].second->is_deleted) continue;
       const Status written = write(i);
       if (!written) return located(in_statement(written.error()), rows_[i].second->span);
@@ -54,6 +56,37 @@ class Stager {
   }
 
  private:
+  static constexpr std::size_t kRowsAhead = 4096;
+
+  /// Reads the stored rows that the next drafts update, if they are many and small. edit() reads
+  /// the others, and reports any error.
+  void read_ahead(std::size_t first) {
+    constexpr std::size_t kRowsPerTask = 256;
+    constexpr std::uint64_t kBytesPerRowMax = 4096;
+    ahead_.clear();
+    const auto rows = std::span(rows_).subspan(first, std::min(kRowsAhead, rows_.size() - first));
+    const auto is_edit = [](const auto& row) {
+      return !row.second->is_new && !row.second->is_deleted;
+    };
+    if (crew_.is_alone() || std::ranges::count_if(rows, is_edit) < std::ptrdiff_t{4 * kRowsPerTask})
+      return;
+    std::vector<const TableReader*> tables;
+    for (const auto& row : rows) tables.push_back(&graph_.table_of(row.first));
+    ahead_.resize(rows.size());
+    crew_.run((rows.size() + kRowsPerTask - 1) / kRowsPerTask, [&](std::size_t task) {
+      const std::size_t end = std::min(rows.size(), (task + 1) * kRowsPerTask);
+      for (std::size_t i = task * kRowsPerTask; i < end; ++i) {
+        if (!is_edit(rows[i]) || tables[i]->shared_rows() == nullptr) continue;
+        auto stored = tables[i]->copy_of(rows[i].first);
+        if (!stored || !*stored) return;
+        std::uint64_t bytes = 0;
+        for (const Value& value : (*stored)->row.values) bytes += base::memory_of(value);
+        ahead_[i] = *std::move(stored);
+        if (bytes > kBytesPerRowMax) return;
+      }
+    });
+  }
+
   table::NotedRow noted(Element element) {
     return {graph_.table_of(element).type().id, std::string(graph_.id(element).text())};
   }
@@ -123,8 +156,14 @@ class Stager {
     return draft.is_new ? assign_document(draft) : Unit{};
   }
 
-  Status edit(const TableReader& table, Element element, const Draft& draft) {
-    BRAID_ASSIGN(edit_.stored, table.copy_of(element));
+  Status edit(const TableReader& table, std::size_t position) {
+    const Element element = rows_[position].first;
+    const Draft& draft = *rows_[position].second;
+    if (!ahead_.empty() && ahead_[position % kRowsAhead]) {
+      edit_.stored = std::move(ahead_[position % kRowsAhead]);
+    } else {
+      BRAID_ASSIGN(edit_.stored, table.copy_of(element));
+    }
     edit_.assigned.swap(row_.assigned);
     edit_.members.clear();
     std::uint64_t counted = kDraftBytes;
@@ -169,7 +208,7 @@ class Stager {
     row_.type = &table.type();
     row_.is_edge = table.edge_type() != nullptr;
     BRAID_TRY(assign(*draft));
-    if (!draft->is_new) return edit(table, element, *draft);
+    if (!draft->is_new) return edit(table, position);
     row_.ordinal = position;
     if (draft->has_given_id) {
       row_.id = draft->id;
@@ -191,7 +230,10 @@ class Stager {
 
   GraphView& graph_;
   table::MutationBuilder& builder_;
+  const env::Crew& crew_;
   std::vector<std::pair<Element, const Draft*>> rows_;
+  /// Empty, or the stored rows of the current kRowsAhead of `rows_`, as far as they were read.
+  std::vector<std::optional<table::StoredRow>> ahead_;
   table::RowWrite row_;
   table::MutationBuilder::Edit edit_;
   std::vector<std::size_t> positions_;
@@ -203,8 +245,9 @@ class Stager {
 
 }  // namespace
 
-Result<table::BuiltChanges> stage_changes(GraphView& graph, table::MutationBuilder builder) {
-  return Stager(graph, builder).run();
+Result<table::BuiltChanges> stage_changes(GraphView& graph, table::MutationBuilder builder,
+                                          const env::Crew& crew) {
+  return Stager(graph, builder, crew).run();
 }
 
 }  // namespace braid::runtime

@@ -46,12 +46,11 @@ Result<bool> StoredList::locate(const StoredRow& row, const schema::RecordType& 
     range_ = array->list(row.offset);
     return true;
   }
-  BRAID_ASSIGN(const auto all, row.bytes_at(position));
-  if (!all) return true;
-  BRAID_ASSIGN(const auto member, columnar::find_member(*all, name));
-  if (!member) return true;
-  document_ = *member;
-  return columnar::view_document(document_).kind == columnar::DocumentView::Kind::kList;
+  BRAID_ASSIGN(const columnar::DocumentView member, row.member(name));
+  if (member.kind != columnar::DocumentView::Kind::kList)
+    return member.kind == columnar::DocumentView::Kind::kNull;
+  document_ = columnar::container_bytes(member);
+  return true;
 }
 
 Result<Datum> StoredList::size(datum::Budget& budget) const {
@@ -75,7 +74,8 @@ Result<Datum> StoredList::at(const Datum& index, const ReadContext& context) con
     BRAID_TRY(context.budget.step(std::min(position, document_.size())));
     base::ByteReader reader(columnar::view_document(document_).bytes);
     for (; position > 0 && reader.remaining() > 0; --position) reader.bytes();
-    if (reader.remaining() > 0) return view_of_document(reader.bytes(), &context.budget);
+    if (reader.remaining() > 0)
+      return view_of_document(columnar::view_document(reader.bytes()), &context.budget);
     BRAID_TRY(reader.finish("document"));
     return Datum();
   }

@@ -18,16 +18,15 @@ constexpr std::uint64_t kDecodedElementBytes = sizeof(Value) + sizeof(Datum);
 // Smaller values are counted only after they are decoded.
 constexpr std::size_t kUncheckedElementsMax = std::size_t{1} << 16;
 
-std::uint64_t count_encoded_values(std::string_view bytes, std::size_t depth) {
+std::uint64_t count_encoded_values(const columnar::DocumentView& view, std::size_t depth) {
   using Holds = columnar::DocumentView::Kind;
-  const columnar::DocumentView view = columnar::view_document(bytes);
   std::uint64_t count = 1;
   if ((view.kind != Holds::kList && view.kind != Holds::kObject) ||
       depth == columnar::kDocumentDepthMax)
     return count;
   for (base::ByteReader reader(view.bytes); reader.remaining() > 0 && !reader.failed();) {
     if (view.kind == Holds::kObject) reader.bytes();
-    count += count_encoded_values(reader.bytes(), depth + 1);
+    count += count_encoded_values(columnar::view_document(reader.bytes()), depth + 1);
   }
   return count;
 }
@@ -62,9 +61,8 @@ Result<Datum> view_of(const Value& value, datum::F32As f32_as) {
   return datum::from_value(value, f32_as);
 }
 
-bool view_scalar_document(std::string_view bytes, Datum& out) {
+bool view_scalar_document(const columnar::DocumentView& view, Datum& out) {
   using Holds = columnar::DocumentView::Kind;
-  const columnar::DocumentView view = columnar::view_document(bytes);
   switch (view.kind) {
     case Holds::kBool: out = Datum::boolean(view.integer != 0); break;
     case Holds::kInteger: out = Datum::integer(view.integer); break;
@@ -77,22 +75,26 @@ bool view_scalar_document(std::string_view bytes, Datum& out) {
   return true;
 }
 
-Result<Datum> view_of_document(std::string_view bytes, const datum::Budget* budget) {
-  if (Datum scalar; view_scalar_document(bytes, scalar)) return scalar;
-  if (budget != nullptr && bytes.size() > kUncheckedElementsMax)
-    BRAID_TRY(budget->check_room(count_encoded_values(bytes, 0) * kDecodedElementBytes));
-  if (columnar::view_document(bytes).kind == columnar::DocumentView::Kind::kList) {
+Result<Datum> view_of_document(const columnar::DocumentView& view, const datum::Budget* budget) {
+  if (Datum scalar;
+      view.kind == columnar::DocumentView::Kind::kNull || view_scalar_document(view, scalar))
+    return scalar;
+  if (budget != nullptr && view.bytes.size() > kUncheckedElementsMax)
+    BRAID_TRY(budget->check_room(count_encoded_values(view, 0) * kDecodedElementBytes));
+  if (view.kind == columnar::DocumentView::Kind::kList) {
+    const std::string_view bytes = columnar::container_bytes(view);
     std::size_t count = 0;
     BRAID_TRY(columnar::for_each_element(bytes, [&](std::string_view /*element*/) { ++count; }));
     Datum::List elements;
     elements.reserve(count);
     bool are_scalars = true;
     BRAID_TRY(columnar::for_each_element(bytes, [&](std::string_view element) {
-      are_scalars = are_scalars && view_scalar_document(element, elements.emplace_back());
+      are_scalars = are_scalars &&
+                    view_scalar_document(columnar::view_document(element), elements.emplace_back());
     }));
     if (are_scalars) return Datum::list(std::move(elements));
   }
-  BRAID_ASSIGN(const Value value, columnar::decode_document(bytes));
+  BRAID_ASSIGN(const Value value, columnar::decode_view(view));
   return datum::from_value(value);
 }
 
@@ -131,10 +133,11 @@ Result<Datum> StoredRow::property_at(const schema::RecordType& type, std::size_t
   const columnar::PropertyType& declared = type.properties[position].type;
   if (declared.shape != Shape::list &&
       (declared.kind == ScalarKind::string || declared.kind == ScalarKind::json)) {
-    BRAID_ASSIGN(const auto bytes, bytes_at(position));
+    BRAID_ASSIGN(const auto bytes, block->source->bytes_at({block->batch, offset}, position));
     if (!bytes) return Datum();
-    return declared.kind == ScalarKind::string ? Datum::view(*bytes)
-                                               : view_of_document(*bytes, budget);
+    return declared.kind == ScalarKind::string
+               ? Datum::view(*bytes)
+               : view_of_document(columnar::view_document(*bytes), budget);
   }
   if (const Type packed = integral_type(declared); packed != Type::null) {
     BRAID_ASSIGN(const auto bits, block->source->integer_at({block->batch, offset}, position));
@@ -176,10 +179,8 @@ Result<Datum> StoredRow::property(const schema::RecordType& type, std::string_vi
     const Value* const value = object == nullptr ? nullptr : columnar::find_member(*object, name);
     return value == nullptr ? Datum() : view_of(*value, f32_as);
   }
-  BRAID_ASSIGN(const auto document, bytes_at(schema::kPropertiesProperty));
-  if (!document) return Datum();
-  BRAID_ASSIGN(const auto member, columnar::find_member(*document, name));
-  return member ? view_of_document(*member, budget) : Datum();
+  BRAID_ASSIGN(const columnar::DocumentView value, member(name));
+  return view_of_document(value, budget);
 }
 
 Result<Datum::Map> StoredRow::properties(const schema::RecordType& type, datum::F32As f32_as,
@@ -196,17 +197,18 @@ Result<Datum::Map> StoredRow::properties(const schema::RecordType& type, datum::
     return out;
   }
   if (type.is_schemaless) {
-    BRAID_ASSIGN(const auto document, bytes_at(schema::kPropertiesProperty));
-    if (!document) return out;
-    const std::string_view bytes = *document;
-    if (budget != nullptr && bytes.size() > kUncheckedElementsMax)
-      BRAID_TRY(budget->check_room(count_encoded_values(bytes, 0) * kDecodedElementBytes));
-    std::size_t count = 0;
-    BRAID_TRY(columnar::for_each_member(bytes, [&](auto /*name*/, auto /*member*/) { ++count; }));
-    out.reserve(count);
-    for (base::ByteReader reader(columnar::view_document(bytes).bytes); reader.remaining() > 0;) {
-      const std::string_view name = reader.bytes();
-      BRAID_ASSIGN(Datum value, view_of_document(reader.bytes(), nullptr));
+    std::vector<columnar::NamedView> members;
+    BRAID_TRY(block->source->members({block->batch, offset}, members));
+    std::size_t bytes = 0;
+    for (const auto& [name, view] : members) bytes += 1 + view.bytes.size();
+    if (budget != nullptr && bytes > kUncheckedElementsMax) {
+      std::uint64_t count = 0;
+      for (const auto& [name, view] : members) count += count_encoded_values(view, 0);
+      BRAID_TRY(budget->check_room(count * kDecodedElementBytes));
+    }
+    out.reserve(members.size());
+    for (const auto& [name, view] : members) {
+      BRAID_ASSIGN(Datum value, view_of_document(view, nullptr));
       out.emplace_back(name, std::move(value));
     }
     return out;
@@ -219,30 +221,14 @@ Result<Datum::Map> StoredRow::properties(const schema::RecordType& type, datum::
   return out;
 }
 
-Status StoredRow::labels(bool is_edge, std::vector<std::string_view>& out) const {
-  const std::size_t position = is_edge ? schema::kTypeProperty : schema::kLabelsProperty;
-  if (image != nullptr) {
-    const Value& value = image->values[position];
-    if (const auto* type = value.as<std::string>()) out.emplace_back(*type);
-    if (const auto* list = value.as<Value::List>()) {
-      for (const Value& label : *list) out.emplace_back(*label.as<std::string>());
-    }
-    return Unit{};
+Status StoredRow::labels(std::vector<std::string_view>& out) const {
+  if (image == nullptr) return block->source->labels({block->batch, offset}, out);
+  const Value& value = image->values[schema::kLabelsProperty];
+  if (const auto* type = value.as<std::string>()) out.emplace_back(*type);
+  if (const auto* list = value.as<Value::List>()) {
+    for (const Value& label : *list) out.emplace_back(*label.as<std::string>());
   }
-  if (is_edge) {
-    BRAID_ASSIGN(const auto type, bytes_at(position));
-    if (type) out.push_back(*type);
-    return Unit{};
-  }
-  BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, position));
-  if (array == nullptr) return Unit{};
-  const arrow::ListRange range = array->list(offset);
-  for (std::size_t i = 0; i < range.size; ++i) out.push_back(array->child().bytes(range.begin + i));
   return Unit{};
-}
-
-Result<std::optional<std::string_view>> StoredRow::bytes_at(std::size_t position) const {
-  return block->source->bytes_at({block->batch, offset}, position);
 }
 
 Result<std::string_view> StoredRow::end_id(bool is_source) const {

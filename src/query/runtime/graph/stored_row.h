@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/value/document.h"
 #include "query/datum/budget.h"
 #include "query/datum/convert.h"
 #include "query/runtime/graph/element.h"
@@ -33,17 +34,19 @@ struct StoredRow {
   Result<datum::Datum::Map> properties(const schema::RecordType& type, datum::F32As f32_as,
                                        const datum::Budget* budget = nullptr) const;
   /// Appends the labels of a schemaless node, or the type of a schemaless edge.
-  Status labels(bool is_edge, std::vector<std::string_view>& out) const;
-  /// Of a String, enum or Json in a fragment. Nothing if it is null.
-  Result<std::optional<std::string_view>> bytes_at(std::size_t position) const;
+  Status labels(std::vector<std::string_view>& out) const;
+  /// Of a schemaless row in a fragment.
+  Result<columnar::DocumentView> member(std::string_view name) const {
+    return block->source->member({block->batch, offset}, name);
+  }
   Result<std::string_view> end_id(bool is_source) const;
 };
 
 // These convert one stored value. The texts of the result point into it.
 Result<Datum> view_of(const Value& value, datum::F32As f32_as);
-Result<Datum> view_of_document(std::string_view bytes, const datum::Budget* budget);
+Result<Datum> view_of_document(const columnar::DocumentView& view, const datum::Budget* budget);
 /// False for what must be decoded: containers, blobs and most temporal types.
-bool view_scalar_document(std::string_view bytes, Datum& out);
+bool view_scalar_document(const columnar::DocumentView& view, Datum& out);
 /// Requires: `kind` is neither json nor blob.
 Result<Datum> view_of_scalar(const columnar::arrow::Array& array, columnar::ScalarKind kind,
                              std::size_t row, datum::F32As f32_as);

@@ -13,6 +13,13 @@ Error missing_row(std::string_view id) {
       .with("id", std::string(id));
 }
 
+// Finding the edges of one node opens every piece and its adjacency file.
+bool has_many_pieces(const table::Image& image, TableId edges) {
+  constexpr std::size_t kPiecesMin = 3;
+  const auto fragments = image.fragments(edges);
+  return fragments && fragments->size() >= kPiecesMin;
+}
+
 }  // namespace
 
 bool LookupMeter::is_view_due(TableId table, std::uint64_t lookups, const ReadContext& context) {
@@ -27,12 +34,13 @@ bool LookupMeter::is_view_due(TableId table, std::uint64_t lookups, const ReadCo
     if (const schema::EdgeType* const edge = image.schema().edge_type(table)) {
       rows += flushed_rows(image, image.schema().from_type(*edge).id);
       rows += flushed_rows(image, image.schema().to_type(*edge).id);
-      are_remote_ = has_remote_fragments(context.source, table) ||
-                    has_remote_fragments(context.source, image.schema().from_type(*edge).id);
+      are_slow_ = has_remote_fragments(context.source, table) ||
+                  has_remote_fragments(context.source, image.schema().from_type(*edge).id) ||
+                  has_many_pieces(image, table);
     }
     worth_ = rows / context.options.rows_per_lookup;
   }
-  return context.source.views.are_many({table, static_cast<double>(count_), worth_, are_remote_},
+  return context.source.views.are_many({table, static_cast<double>(count_), worth_, are_slow_},
                                        image, context.source.keeps_image);
 }
 
@@ -68,8 +76,8 @@ Result<const table::NumberedRows*> TableReader::numbered() {
   return rows_.get();
 }
 
-Status TableReader::count_lookup() {
-  if (rows_ == nullptr && meter_.is_view_due(type_->id, 1, context_)) BRAID_TRY(numbered());
+Status TableReader::count_lookup(std::size_t lookups) {
+  if (rows_ == nullptr && meter_.is_view_due(type_->id, lookups, context_)) BRAID_TRY(numbered());
   return Unit{};
 }
 
@@ -158,24 +166,23 @@ Status TableReader::load(Local& entry) {
 }
 
 void TableReader::plan_read(Element element, std::optional<std::size_t> property,
-                            env::ReadAhead::Reads& reads) const {
+                            env::ReadAhead::Reads& reads, std::string_view member) const {
   const bool is_local = (element & kLocalBit) != 0;
   if (is_local && (locals_ == nullptr || locals_->rows[row_number(element)] == nullptr)) return;
   if (rows_ != nullptr) {
     if (is_local && row_number(element) >= numbers_.size()) return;
-    reads.emplace_back([rows = rows_, number = number_of(element), property] {
-      return rows->load(number, property);
-    });
+    reads.emplace_back([rows = rows_, number = number_of(element), property,
+                        name = std::string(member)] { return rows->load(number, property, name); });
     return;
   }
   reads.emplace_back([&image = context_.source.image.whole(), table = type_->id, property,
-                      id = *local(element).id,
+                      name = std::string(member), id = *local(element).id,
                       pointer = local(element).pointer]() mutable -> Status {
     if (!pointer) {
       BRAID_ASSIGN(pointer, image.find(table, id));
     }
     const auto* const at = pointer ? std::get_if<table::FragmentPointer>(&pointer->place) : nullptr;
-    return at == nullptr ? Status(Unit{}) : at->fragment->load(at->place, property);
+    return at == nullptr ? Status(Unit{}) : at->fragment->load(at->place, property, name);
   });
 }
 
@@ -189,7 +196,7 @@ const table::RowBlock& TableReader::block_of(table::RowNumber row) {
 Result<std::span<const std::string_view>> TableReader::unrecorded_labels(Element element) {
   stored_labels_.clear();
   BRAID_ASSIGN(const StoredRow stored, unrecorded_row(element));
-  BRAID_TRY(stored.labels(edge_type_ != nullptr, stored_labels_));
+  BRAID_TRY(stored.labels(stored_labels_));
   return std::span<const std::string_view>(stored_labels_);
 }
 
@@ -206,8 +213,11 @@ void TableReader::record_read(Element element) {
 Result<std::optional<table::StoredRow>> TableReader::copy_of(Element element) const {
   if (rows_ != nullptr) {
     const table::RowNumber number = number_of(element);
-    if (rows_->delta(number) == nullptr) return std::nullopt;
-    return std::optional(table::StoredRow{rows_->delta_stamp(number), *rows_->delta(number)});
+    if (const table::RowImage* const delta = rows_->delta(number))
+      return std::optional(table::StoredRow{rows_->delta_stamp(number), *delta});
+    const table::RowBlock& block = rows_->base()->block_of(number);
+    BRAID_ASSIGN(table::FragmentRow read, block.source->read({block.batch, number - block.first}));
+    return std::optional(table::StoredRow{read.stamp.value_or(block.pinned), std::move(read.row)});
   }
   const std::optional<table::RowPointer>& pointer = local(element).pointer;
   if (!pointer) return std::nullopt;

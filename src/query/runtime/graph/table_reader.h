@@ -54,7 +54,7 @@ class LookupMeter {
   std::uint64_t count_ = 0;
   std::uint64_t next_check_ = 0;
   double worth_ = 0;
-  bool are_remote_ = false;
+  bool are_slow_ = false;
 };
 
 class TableReader {
@@ -87,7 +87,7 @@ class TableReader {
   }
 
   /// Switches to numbered rows if that is due.
-  Status count_lookup();
+  Status count_lookup(std::size_t lookups = 1);
   /// kNoElement if there is no such row.
   Result<Element> find(std::string_view id);
   /// For a row that is known to exist. `pointer` may be null.
@@ -99,11 +99,12 @@ class TableReader {
   /// Returns id() when it is called, which any thread may do.
   std::function<std::string()> deferred_id(Element element) const;
   Result<StoredRow> row(Element element);
-  /// Adds a read that downloads a property of a committed row, or all of it. It reads nothing
-  /// itself.
-  void plan_read(Element element, std::optional<std::size_t> property,
-                 env::ReadAhead::Reads& reads) const;
-  /// A decoded copy with its stamp, unless only another lookup would tell that. Records no read.
+  /// Adds a read that downloads a property of a committed row, or all of it, as
+  /// Fragment::load() does. It reads nothing itself.
+  void plan_read(Element element, std::optional<std::size_t> property, env::ReadAhead::Reads& reads,
+                 std::string_view member = {}) const;
+  /// A decoded copy with its stamp, unless only another lookup would tell that. It records no read,
+  /// and several threads may call it while no other method runs.
   Result<std::optional<table::StoredRow>> copy_of(Element element) const;
   /// Of a schemaless row, until the next call. The caller must cover the result in the read set.
   Result<std::span<const std::string_view>> unrecorded_labels(Element element);

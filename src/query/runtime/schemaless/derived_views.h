@@ -47,10 +47,6 @@ class DerivedViews {
   Result<View> get_if_due(const Key& key, double work, double new_work,
                           const std::function<double()>& cost) const;
 
-  static MemberCache& members(const runtime::Source& source) {
-    return *source.views.views_.members_;
-  }
-
  private:
   /// Cached views with the same key and origin. `earlier` is of an ancestor, `similar` of any
   /// image.

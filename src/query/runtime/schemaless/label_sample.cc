@@ -53,15 +53,17 @@ Result<std::vector<T>> read_sample(std::span<const index::LabelEntries> parts, s
 Status sample_properties(const table::Fragment& rows, table::FragmentPlace place,
                          LabelSample& out) {
   ++out.size;
-  BRAID_ASSIGN(const auto document, rows.bytes_at(place, schema::kPropertiesProperty));
-  if (!document) return Unit{};
-  return columnar::for_each_member(*document, [&](std::string_view name, std::string_view member) {
+  std::string scratch;
+  BRAID_ASSIGN(const std::string_view document,
+               rows.bytes_at(place, schema::kPropertiesProperty, scratch));
+  if (document.empty()) return Unit{};
+  return columnar::for_each_member(document, [&](std::string_view name, std::string_view member) {
     if (out.properties.size() == kSampledPropertiesMax && !out.properties.contains(name)) return;
     LabelSample::Property& property = out.properties[std::string(name)];
     property.hashes.push_back(base::xxh3_128(member).low);
     out.memory_bytes += name.size() + LabelSample::kTextBytesMax;
     datum::Datum value;
-    if (!runtime::view_scalar_document(member, value)) return;
+    if (!runtime::view_scalar_document(columnar::view_document(member), value)) return;
     if (value.is(datum::Type::string))
       value = datum::Datum::string(std::string(value.text().substr(0, LabelSample::kTextBytesMax)));
     property.values.push_back(std::move(value));

@@ -2,12 +2,16 @@
 #include "query/runtime/schemaless/member_reader.h"
 
 #include <algorithm>
-
-#include "query/runtime/schemaless/derived_views.h"
+#include <bit>
 
 namespace braid::runtime {
 
-using exec::MemberChunk;
+namespace {
+
+constexpr unsigned kRowsPerRecentBlockLog2 = 10;
+constexpr std::size_t kRecentBlocksMax = 4096;
+
+}  // namespace
 
 // Each position is set once, in ascending order.
 class MemberReader::Output {
@@ -28,31 +32,43 @@ class MemberReader::Output {
       datums_[at] = std::move(value);
     }
   }
-  /// False if the chunk does not have the value.
-  bool copy(std::size_t at, const MemberChunk& chunk, std::size_t offset) {
-    const Type type = chunk.common != MemberChunk::kOther ? chunk.common : chunk.types[offset];
-    if (type == Type::null) {
+  /// False if the value must be read from its row.
+  bool copy(std::size_t at, const MemberBlock::Found& found) {
+    if (found.part == nullptr) {
       set_null(at);
-    } else if (type == type_) {
-      bits_[at] = chunk.bits[offset];
-    } else if (type == Type::string) {
+    } else if (found.part->type == type_) {
+      bits_[at] = found.part->bits[found.position];
+    } else if (found.part->type == Type::string) {
       if (datums_.empty()) unpack(at);
-      std::construct_at(&datums_[at],
-                        Datum::view(chunk.texts[offset]));  // a null needs no destructor
-    } else if (type != MemberChunk::kOther) {
-      set(at, Datum::packed(type, chunk.bits[offset]));
+      // A null needs no destructor.
+      std::construct_at(&datums_[at], Datum::view(found.part->texts[found.position]));
+    } else if (found.part->type != MemberBlock::kUnread) {
+      set(at, found.value());
+    } else {
+      return false;
     }
-    return type != MemberChunk::kOther;
+    return true;
   }
-  /// Copies up to `count` consecutive values, and returns how many.
-  std::uint32_t copy_run(std::size_t at, const MemberChunk& chunk, std::size_t offset,
+  /// Copies the values of up to `count` rows of the block from `row` on, and returns how many.
+  std::uint32_t copy_run(std::size_t at, const MemberBlock& block, table::RowNumber row,
                          std::uint32_t count) {
-    if (chunk.common != MemberChunk::kOther && !chunk.bits.empty() && packs(chunk.common)) {
-      std::copy_n(&chunk.bits[offset], count, &bits_[at]);
-      return count;
+    const auto [part, position] = block.find(row);
+    if (part != nullptr && part->type != MemberBlock::kUnread && part->rows->is_range()) {
+      count = std::min(count, static_cast<std::uint32_t>(part->rows->count() - position));
+      if (part->bits != nullptr && packs(part->type)) {
+        std::copy_n(part->bits + position, count, &bits_[at]);
+        return count;
+      }
+      if (part->type == Type::string) {
+        if (datums_.empty()) unpack(at);
+        const TextReader texts = part->texts;
+        for (std::uint32_t i = 0; i < count; ++i)
+          std::construct_at(&datums_[at + i], Datum::view(texts[position + i]));
+        return count;
+      }
     }
     std::uint32_t done = 0;
-    while (done < count && copy(at + done, chunk, offset + done)) ++done;
+    while (done < count && copy(at + done, block.find(row + done))) ++done;
     return done;
   }
 
@@ -90,15 +106,26 @@ MemberReader::MemberReader(GraphView& graph, TableReader& table, std::string_vie
       table_(table),
       rows_(*table.shared_rows()),
       name_(name),
-      cache_(exec::DerivedViews::members(graph.context().source)),
-      column_(cache_.open(rows_.base(), name)) {}
+      recent_(std::min(kRecentBlocksMax,
+                       std::bit_ceil(std::size_t{1} + (rows_.end() >> kRowsPerRecentBlockLog2)))) {}
 
-inline const MemberChunk* MemberReader::chunk_of(table::RowNumber row, std::uint32_t reads) {
-  if (row >= rows_.base()->end() || rows_.delta(row) != nullptr) return nullptr;
-  if (const MemberChunk* const chunk = column_->chunk_of(row)) return chunk;
-  const double weight = graph_.context().options.eagerness() * reads;
-  return cache_.chunk_if_due(
-      *column_, row, static_cast<std::uint32_t>(std::min<double>(weight, MemberChunk::kRows)));
+inline const MemberBlock*& MemberReader::recent_block(table::RowNumber row) {
+  return recent_[(row >> kRowsPerRecentBlockLog2) & (recent_.size() - 1)];
+}
+
+Result<const MemberBlock*> MemberReader::block_of(table::RowNumber row, std::size_t reads) {
+  const MemberBlock*& recent = recent_block(row);
+  if (recent != nullptr && recent->contains(row)) return recent;
+  const table::RowBlock& stored = rows_.base()->block_of(row);
+  auto found = blocks_.find(stored.first);
+  if (found == blocks_.end()) {
+    const double weight = graph_.context().options.eagerness() * static_cast<double>(reads);
+    const auto counted = static_cast<std::size_t>(std::min<double>(weight, stored.rows));
+    BRAID_ASSIGN(auto made, MemberBlock::if_due(stored, name_, counted));
+    if (!made) return static_cast<const MemberBlock*>(nullptr);
+    found = blocks_.emplace(stored.first, *std::move(made)).first;
+  }
+  return recent = &found->second;
 }
 
 Status MemberReader::read_single(Element element, std::size_t at, Output& out) {
@@ -112,14 +139,15 @@ Status MemberReader::read_sequence(const Column& elements, Output& out) {
   const table::RowNumber first = row_number(elements.bits().front());
   const table::RowNumber end = row_number(elements.bits().back()) + 1;
   const table::RowNumber stored_end = std::min(end, rows_.base()->end());
-  for (table::RowNumber row = first, run_end = first; row < end;) {
-    const table::RowNumber offset = row % MemberChunk::kRows;
-    if (row >= run_end && row < stored_end)
-      run_end =
-          rows_.next_changed(row, row + std::min(stored_end - row, MemberChunk::kRows - offset));
-    const MemberChunk* const chunk = row < run_end ? chunk_of(row, run_end - row) : nullptr;
-    const std::uint32_t copied =
-        chunk == nullptr ? 0 : out.copy_run(row - first, *chunk, offset, run_end - row);
+  for (table::RowNumber row = first; row < end;) {
+    std::uint32_t copied = 0;
+    if (row < stored_end) {
+      BRAID_ASSIGN(const MemberBlock* const block, block_of(row, stored_end - row));
+      if (block != nullptr) {
+        const auto run_end = rows_.next_changed(row, std::min(stored_end, block->end()));
+        if (row < run_end) copied = out.copy_run(row - first, *block, row, run_end - row);
+      }
+    }
     if (copied == 0) BRAID_TRY(read_single(table_.first() + row, row - first, out));
     row += std::max(copied, 1U);
   }
@@ -129,14 +157,21 @@ Status MemberReader::read_sequence(const Column& elements, Output& out) {
 Status MemberReader::read_scattered(const Column& elements, Output& out) {
   const std::span<const Element> bits = elements.bits();
   const std::span<const std::uint8_t> nulls = elements.nulls();
+  const table::RowNumber stored_end = rows_.base()->end();
+  const bool has_changes = rows_.next_changed(0, stored_end) < stored_end;
   for (std::size_t at = 0; at < bits.size(); ++at) {
     if (!nulls.empty() && nulls[at] != 0) {
       out.set_null(at);
       continue;
     }
     const table::RowNumber row = table_.number_of(bits[at]);
-    const MemberChunk* const chunk = chunk_of(row, 1);
-    if (chunk == nullptr || !out.copy(at, *chunk, row % MemberChunk::kRows))
+    const MemberBlock* block = recent_block(row);
+    if (row >= stored_end || (has_changes && rows_.delta(row) != nullptr)) {
+      block = nullptr;
+    } else if (block == nullptr || !block->contains(row)) [[unlikely]] {
+      BRAID_ASSIGN(block, block_of(row, 1));
+    }
+    if (block == nullptr || !out.copy(at, block->find(row)))
       BRAID_TRY(read_single(bits[at], at, out));
   }
   return Unit{};

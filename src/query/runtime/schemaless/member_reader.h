@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads one property of many stored rows of a schemaless table through its member column.
+// Reads one property of many stored rows of a schemaless table from the arrays of their batches.
 // Layer: runtime. Threads: one.
 #pragma once
 
-#include <memory>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "query/runtime/graph/graph_view.h"
-#include "query/runtime/schemaless/member_column.h"
+#include "query/runtime/schemaless/member_block.h"
 
 namespace braid::runtime {
 
@@ -24,8 +24,9 @@ class MemberReader {
   /// The values so far. They are packed while all have one packed type.
   class Output;
 
-  /// Null if the row must be read singly.
-  const exec::MemberChunk* chunk_of(table::RowNumber row, std::uint32_t reads);
+  /// Null if the row must be read singly. Requires: a row of the fragments.
+  Result<const MemberBlock*> block_of(table::RowNumber row, std::size_t reads);
+  const MemberBlock*& recent_block(table::RowNumber row);
   Status read_sequence(const Column& elements, Output& out);
   Status read_scattered(const Column& elements, Output& out);
   Status read_single(Element element, std::size_t at, Output& out);
@@ -34,8 +35,10 @@ class MemberReader {
   TableReader& table_;
   const table::NumberedRows& rows_;
   const std::string name_;
-  exec::MemberCache& cache_;
-  const std::shared_ptr<exec::MemberColumn> column_;
+  /// By their first rows.
+  std::map<table::RowNumber, MemberBlock> blocks_;
+  /// By a part of the row's number. An entry may be null, or a block of other rows.
+  std::vector<const MemberBlock*> recent_;
 };
 
 }  // namespace braid::runtime

@@ -7,7 +7,7 @@
 #include "base/value/document.h"
 #include "query/datum/compare.h"
 #include "query/runtime/graph/stored_row.h"
-#include "storage/schema/schemaless.h"
+#include "query/runtime/schemaless/member_block.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::exec {
@@ -21,17 +21,19 @@ std::uint32_t indexed_hash(const datum::Datum& value) {
                   1U);
 }
 
-Result<std::uint32_t> indexed_hash(const table::RowBlock& block, table::RowNumber row,
-                                   std::string_view property) {
-  BRAID_ASSIGN(const auto document, block.source->bytes_at({block.batch, row - block.first},
-                                                           schema::kPropertiesProperty));
-  if (!document) return 0U;
-  BRAID_ASSIGN(const auto member, columnar::find_member(*document, property));
-  if (!member) return 0U;
+/// `arrays` is null if the rows are read singly.
+Result<std::uint32_t> indexed_hash(const table::RowBlock& block, const runtime::MemberBlock* arrays,
+                                   table::RowNumber row, std::string_view property) {
+  if (arrays != nullptr) {
+    const runtime::MemberBlock::Found found = arrays->find(row);
+    if (found.part == nullptr) return 0U;
+    if (found.part->type != runtime::MemberBlock::kUnread) return indexed_hash(found.value());
+  }
+  BRAID_ASSIGN(const columnar::DocumentView member,
+               block.source->member({block.batch, row - block.first}, property));
   using Holds = columnar::DocumentView::Kind;
-  const Holds kind = columnar::view_document(*member).kind;
-  if (kind == Holds::kList || kind == Holds::kObject) return 0U;
-  BRAID_ASSIGN(const datum::Datum value, runtime::view_of_document(*member, nullptr));
+  if (member.kind == Holds::kList || member.kind == Holds::kObject) return 0U;
+  BRAID_ASSIGN(const datum::Datum value, runtime::view_of_document(member, nullptr));
   return indexed_hash(value);
 }
 
@@ -54,10 +56,15 @@ Result<ValueIndex::Pointer> ValueIndex::of_fragments(const index::LabelledRows& 
   std::size_t read = 0;
   for (const table::RowBlock& block : rows.all().base()->blocks()) {
     const table::RowNumber end = block.first + block.rows;
-    for (auto row = out->rows_->next(block.first, end); row < end;
-         row = out->rows_->next(row + 1, end)) {
+    const table::RowNumber first = out->rows_->next(block.first, end);
+    std::optional<runtime::MemberBlock> arrays;
+    if (first < end && block.source->is_shredded()) {
+      BRAID_ASSIGN(arrays, runtime::MemberBlock::if_due(block, property, block.rows));
+    }
+    for (auto row = first; row < end; row = out->rows_->next(row + 1, end)) {
       if (++read % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
-      BRAID_ASSIGN(const std::uint32_t hash, indexed_hash(block, row, property));
+      BRAID_ASSIGN(const std::uint32_t hash,
+                   indexed_hash(block, arrays ? &*arrays : nullptr, row, property));
       if (hash != 0) entries.push_back({hash, row});
     }
   }

@@ -127,6 +127,8 @@ Status MergeMatcher::evaluate(const Batch& rows) {
       BRAID_ASSIGN(part.columns.emplace_back(), context_.evaluator.evaluate(*value, rows));
     }
     part.values.resize(part.columns.size());
+    if (part.finder && parts_.size() == 1 && part.indexes.empty())
+      BRAID_TRY(part.finder->expect(rows.size));
   }
   return Unit{};
 }
