@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+braid_test(packed JOIN storage LAYERS columns LABELS unit columns)
