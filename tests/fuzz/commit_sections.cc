@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "braid/schemaless.h"
 #include "storage/manifest/branch.h"
 #include "storage/manifest/commit_meta.h"
 #include "storage/manifest/intent.h"
@@ -46,6 +47,11 @@ edge Knows: Person -> Person @card(0..3) { since: Date? }
   return catalog.schema();
 }
 
+const schema::Schema& schemaless_schema() {
+  static const schema::Catalog catalog = *schema::make_catalog(kSchemaless);
+  return catalog.schema();
+}
+
 void check_batch(std::string_view bytes) {
   const auto batch = commit::decode_batch(bytes);
   if (!batch) return;
@@ -54,8 +60,7 @@ void check_batch(std::string_view bytes) {
   static_cast<void>(validate(*batch, GraphId{}));
 }
 
-void check_change_set(std::string_view bytes) {
-  const schema::Schema& schema = small_schema();
+void check_change_set(std::string_view bytes, const schema::Schema& schema) {
   const auto changes = table::decode_change_set(bytes, schema);
   if (!changes || table::layout_of(bytes).has_erased_rows) return;
   const table::EncodedChangeSet encoded = table::encode(*changes, schema);
@@ -113,7 +118,7 @@ void check_transaction_section(std::uint8_t pick, std::string_view bytes) {
 void check_one(std::uint8_t pick, std::string_view bytes) {
   switch (pick) {
     case 0: return check_batch(bytes);
-    case 1: return check_change_set(bytes);
+    case 1: return check_change_set(bytes, small_schema());
     case 2: {
       const auto meta = manifest::decode_commit_meta(bytes);
       return require(!meta || encode(*meta) == bytes);
@@ -162,6 +167,7 @@ void check_one(std::uint8_t pick, std::string_view bytes) {
       const auto checkpoint = commit::decode_checkpoint(bytes);
       return require(!checkpoint || encode(*checkpoint) == bytes);
     }
+    case 18: return check_change_set(bytes, schemaless_schema());
     default: return check_transaction_section(pick, bytes);
   }
 }

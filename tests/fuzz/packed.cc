@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The decoders of packed columns, statistics, adjacency and topology files. The input is used in
-// two ways: as values that must survive encoding, and as stored bytes with matching checksums.
+// The decoders of packed columns, statistics, label counts, adjacency and topology files. The input
+// is used in three ways: as values that must survive encoding, as stored bytes with matching
+// checksums, and as changes to a sample column whose checksums are then corrected.
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
@@ -14,7 +15,9 @@
 #include "storage/index/packed_adjacency.h"
 #include "storage/index/topology_file.h"
 #include "storage/schema/catalog.h"
+#include "storage/table/label_counts.h"
 #include "storage/table/statistics.h"
+#include "support/nested_columns.h"
 
 namespace braid {
 namespace {
@@ -101,6 +104,96 @@ void read_column(std::string_view input, arrow::TypeId type) {
   if (const auto array = (*column)->all()) static_cast<void>(arrow::validate(**array).ok());
 }
 
+void read_nested(std::string_view bytes, const columnar::PropertyType& type, std::size_t rows) {
+  test_support::ReadLog log;
+  test_support::read_nested_column(bytes, type, rows, log);
+  // A changed encoding makes a column an Arrow stream, whose reader has more kinds of refusal.
+  for (const ErrorCode code : log.errors()) {
+    require(code == ErrorCode::corrupt || code == ErrorCode::unsupported ||
+            code == ErrorCode::resource_limit);
+  }
+}
+
+// Four columns of four rows, in 128 bytes each: numbers, numbers, texts and documents.
+std::string inner_columns() {
+  arrow::FixedBuilder<std::uint32_t> codes(arrow::TypeId::u32);
+  arrow::FixedBuilder<std::int64_t> numbers(arrow::TypeId::i64);
+  arrow::BytesBuilder texts(arrow::TypeId::utf8);
+  arrow::BytesBuilder objects(arrow::TypeId::binary);
+  for (std::uint32_t row = 0; row < 4; ++row) {
+    codes.append(row % 3);
+    numbers.append(std::int64_t{row} - 1);
+    require(texts.append(std::string(row, 't')).ok());
+    require(objects.append(columnar::encode_document(Value::Object{{"m"}, {row == 0}})).ok());
+  }
+  std::string body;
+  for (const auto& array : {codes.finish(), numbers.finish(), texts.finish(), objects.finish()}) {
+    const std::string column = *packed::encode_column(array, false);
+    require(column.size() <= 128);
+    body += column + std::string(128 - column.size(), '\0');
+  }
+  return body;
+}
+
+// The input is a number of rows, and the header of a column whose body is inner_columns().
+void read_nested_header(std::string_view input) {
+  static const std::string body = inner_columns();
+  const std::string bytes =
+      packed::join_nested(base::ByteWriter(std::string(input.substr(1))), body);
+  for (const auto& type : {test_support::labels_type(), test_support::documents_type()})
+    read_nested(bytes, type, static_cast<std::uint8_t>(input[0]));
+}
+
+void read_changed_samples(std::string_view input) {
+  static const std::string labels = test_support::sample_labels_column();
+  static const std::string documents = test_support::sample_documents_column();
+  read_nested(test_support::with_changes(labels, input), test_support::labels_type(),
+              test_support::kSampleRows);
+  read_nested(test_support::with_changes(documents, input), test_support::documents_type(),
+              test_support::kSampleRows);
+}
+
+// The input is a sequence of documents, each with the number of rows that have it.
+void shred(std::string_view input) {
+  arrow::BytesBuilder any(arrow::TypeId::binary);
+  arrow::BytesBuilder canonical(arrow::TypeId::binary);
+  for (base::ByteReader in(input); in.remaining() > 0 && any.length() < 200;) {
+    const int rows = 1 + (in.u8() % 8);
+    const std::string_view document = in.bytes();
+    const bool is_canonical = columnar::decode_document(document).ok();
+    for (int i = 0; i < rows; ++i) {
+      require(any.append(document).ok());
+      if (is_canonical) {
+        require(canonical.append(document).ok());
+      } else {
+        canonical.append_null();
+      }
+    }
+  }
+  const arrow::ArrayPointer documents = canonical.finish();
+  const std::size_t rows = documents->length();
+  const auto one = packed::encode_one_member(*any.finish(), "a");
+  require(one || one.error().code() == ErrorCode::corrupt);
+  if (one) read_nested(*one, test_support::documents_type(), rows);
+  const auto column = packed::Column::open(
+      arrow::Buffer::copy_of(*packed::encode_documents(documents)), arrow::TypeId::binary, rows);
+  const arrow::ArrayPointer copy = *(*column)->copy();
+  for (std::size_t row = 0; row < rows; ++row) {
+    require(copy->is_null(row) == documents->is_null(row));
+    require(copy->bytes(row) == documents->bytes(row));
+  }
+}
+
+void read_label_counts(std::string_view input) {
+  constexpr std::uint64_t kRows = 300;
+  const auto counts = table::LabelCounts::decode(input, kRows);
+  if (!counts) return;
+  const table::LabelCount count = counts->of(base::ByteReader(input).bytes());
+  require(count.first < count.end && count.end <= kRows && count.rows <= count.end - count.first);
+  if (const auto bytes = counts->encode())
+    require(table::LabelCounts::decode(*bytes, kRows) == counts);
+}
+
 void read_topology(std::string_view input) {
   base::ByteWriter bytes("BRAIDCSR" + std::string(16, '\0') + std::string(input));
   // The checksum of the shortest header makes the end of the input a directory.
@@ -153,6 +246,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   round_trip(input);
   read_column(input, arrow::TypeId::utf8);
   read_column(input, arrow::TypeId::u64);
+  read_nested_header(input);
+  read_changed_samples(input);
+  shred(input);
+  read_label_counts(input);
   read_topology(input);
   read_edges_by_type(input);
   static_cast<void>(table::decode_statistics(input, *edge_type(), 1).ok());
