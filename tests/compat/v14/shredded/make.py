@@ -23,7 +23,8 @@ VALUES = [
 # A fragment is packed from 1 MiB on, and has a file of shapes from 1,024 rows on.
 NODES, EDGES, PADDING = 1024, 64, 1100
 UPDATES = ["MATCH (n) WHERE n.k < 20 SET n.word = 'new'",
-           "MATCH (n) WHERE n.k < 10 SET n.word = 'tea', n:C REMOVE n.odd",
+           "MATCH (n) WHERE n.k < 10 SET n.word = 'tea' REMOVE n.odd",
+           "MATCH (n) WHERE n.k < 5 SET n:C",
            "MATCH ()-[e]->() WHERE e.k < 6 SET e.word = 'new' REMOVE e.pad"]
 
 
@@ -50,8 +51,9 @@ def updated_rows():
     rows = nodes() + edges()
     for row in rows[:20] + rows[NODES:NODES + 6]:
         row["data"]["word"] = "new"
-    for row in rows[:10]:
+    for row in rows[:5]:
         row["labels"].append("C")
+    for row in rows[:10]:
         row["data"]["word"] = "tea"
         del row["data"]["odd"]
     for row in rows[NODES:NODES + 6]:
