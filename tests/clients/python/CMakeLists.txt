@@ -8,7 +8,7 @@ set(options LABELS process python PACKAGE MAY_SKIP IMPORTS support
   ENVIRONMENT BRAID_C_LIBRARY=$<TARGET_FILE:braid_c>)
 braid_python_tests(python ${options})
 braid_python_test(python.tour ${PROJECT_SOURCE_DIR}/examples/tour.py ${options})
-braid_label_tests(python storage indexes kept_keys kept_keys_model rankings shapes shredded_history shredded_properties shredded_shapes shredded_storage)
+braid_label_tests(python storage indexes kept_keys kept_keys_model large_batches rankings shapes shredded_history shredded_properties shredded_shapes shredded_storage)
 braid_label_tests(python formats border endpoints loading matrix plans refresh)
 braid_label_tests(python txn conflicts constraints corrections declarations derived endings join kept_keys merges plans proposals refresh rules shredded_history teamwork undo undo_model write_paths)
 braid_label_tests(python query apoc declarations derived familiar gds_catalog gds_equations gds_options indexes inner_statements labels library patterns points rankings shapes shredded_properties values)

@@ -31,7 +31,7 @@ class EarlierFiles(ModelCase):
             rows.order("word")
         self.assert_verifies()
 
-    def test_one_table_has_both_forms(self):
+    def open_earlier_store(self):
         with tarfile.open(FROZEN / "before.tar.gz") as stored:
             stored.extractall(self.folder)
         self.model = {
@@ -40,6 +40,20 @@ class EarlierFiles(ModelCase):
             for row in runpy.run_path(str(FROZEN / "make.py"))["updated_rows"]()}
         self.cli("kv", "put", self.path, "clock", "accepted", "--accept-clock")
         self.graph = self.enterContext(braid.open(self.path))
+
+    def test_optimize_converts_unchanged_tables_once(self):
+        self.open_earlier_store()
+        self.graph.command("optimize", all=True)
+        self.assertEqual(self.graph.command("optimize", all=True)["tables_folded"], 0)
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.assert_shredded()
+        self.assertEqual(self.files_with(b"+packed", "objects/fragments/*/*"),
+                         self.shredded_files())
+        self.nodes().members()
+        self.edges().members()
+
+    def test_one_table_has_both_forms(self):
+        self.open_earlier_store()
         earlier = self.files_with(b"+packed", "objects/fragments/*/*")
         self.assertEqual((len(earlier), self.shredded_files()), (2, set()))
         added = varied_model(8300, 8300, first=2000)
