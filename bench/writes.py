@@ -13,15 +13,18 @@ import argparse
 import contextlib
 import functools
 import importlib
+import random
 import sqlite3
 import statistics
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 braid = importlib.import_module("braid")
 Rows = list[dict[str, Any]]
+Writer = Callable[[str, Rows, bool], None]
+SMALL_BATCH = 1000
 
 SCHEMA = """node Person { n: I64 @key, age: I64?, score: F64?, name: String? }
             edge Knows: Person -> Person { weight: I64? }"""
@@ -71,31 +74,66 @@ def write_sqlite(peer: sqlite3.Connection, sql: str, rows: Rows, is_batch: bool)
         peer.execute(sql, row)
 
 
+@contextlib.contextmanager
+def systems(arguments: argparse.Namespace) -> Iterator[tuple[list[Writer], Callable[[str], None]]]:
+    """The writers of a typed graph, a schemaless one and SQLite, and a check of their totals."""
+    with (tempfile.TemporaryDirectory(dir=arguments.directory) as folder,
+          braid.init(f"{folder}/g", SCHEMA) as typed,
+          braid.init(f"{folder}/l", "schemaless") as schemaless,
+          contextlib.closing(sqlite3.connect(f"{folder}/s", isolation_level=None)) as peer):
+        peer.executescript(TABLES)
+
+        def check_totals(step: str) -> None:
+            for cypher, sql in TOTALS.items():
+                expected = peer.execute(sql).fetchone()
+                for graph in (typed, schemaless):
+                    assert tuple(graph.query(cypher)[0]) == expected, step
+
+        yield ([functools.partial(write_braid, typed), functools.partial(write_braid, schemaless),
+                functools.partial(write_sqlite, peer)], check_totals)
+
+
+def texts_of(step: str) -> list[str]:
+    cypher, sql = STEPS[step]
+    return [cypher, cypher, sql]
+
+
+def timed(arguments: argparse.Namespace, work: Callable[[], None]) -> float:
+    clock: Callable[[], float] = time.process_time if arguments.cpu else time.perf_counter
+    start = clock()
+    work()
+    return clock() - start
+
+
 def measure(arguments: argparse.Namespace, count: int, is_batch: bool) -> dict[str, list[float]]:
     """The seconds of the typed graph, the schemaless one and SQLite for each step."""
     rows = [{"n": n, "other": (n * 7919 + 1) % count, "age": n % 90, "score": n / 7,
              "name": f"person-{n}"} for n in range(count)]
-    clock: Callable[[], float] = time.process_time if arguments.cpu else time.perf_counter
     seconds: dict[str, list[list[float]]] = {name: [[], [], []] for name in STEPS}
     for _ in range(arguments.runs):
-        with (tempfile.TemporaryDirectory(dir=arguments.directory) as folder,
-              braid.init(f"{folder}/g", SCHEMA) as typed,
-              braid.init(f"{folder}/l", "schemaless") as schemaless,
-              contextlib.closing(sqlite3.connect(f"{folder}/s", isolation_level=None)) as peer):
-            peer.executescript(TABLES)
-            writers = [functools.partial(write_braid, typed),
-                       functools.partial(write_braid, schemaless),
-                       functools.partial(write_sqlite, peer)]
-            for name, (statement, peer_statement) in STEPS.items():
-                texts = [statement, statement, peer_statement]
-                for write, text, taken in zip(writers, texts, seconds[name], strict=True):
-                    start = clock()
-                    write(text, rows, is_batch)
-                    taken.append(clock() - start)
-                for cypher, sql in TOTALS.items():
-                    for graph in (typed, schemaless):
-                        assert tuple(graph.query(cypher)[0]) == peer.execute(sql).fetchone(), name
+        with systems(arguments) as (writers, check_totals):
+            for name, runs in seconds.items():
+                for write, text, taken in zip(writers, texts_of(name), runs, strict=True):
+                    taken.append(timed(arguments, functools.partial(write, text, rows, is_batch)))
+                check_totals(name)
     return {name: [statistics.median(taken) for taken in runs] for name, runs in seconds.items()}
+
+
+def measure_small_batches(arguments: argparse.Namespace) -> list[float]:
+    """The median seconds for updating random nodes of a loaded table, in the order of measure()."""
+    chance = random.Random(1)
+    nodes = [{"n": n, "age": n % 90, "score": n / 7, "name": f"person-{n}"}
+             for n in range(arguments.rows)]
+    seconds: list[list[float]] = [[], [], []]
+    with systems(arguments) as (writers, check_totals):
+        for write, text in zip(writers, texts_of("create nodes"), strict=True):
+            write(text, nodes, True)
+        for age in range(10 * arguments.runs):
+            rows = [{"other": chance.randrange(len(nodes)), "age": age} for _ in range(SMALL_BATCH)]
+            for write, text, taken in zip(writers, texts_of("set"), seconds, strict=True):
+                taken.append(timed(arguments, functools.partial(write, text, rows, True)))
+        check_totals("small batches")
+    return [statistics.median(taken) for taken in seconds]
 
 
 def main() -> None:
@@ -117,6 +155,9 @@ def main() -> None:
         for name, (ours, untyped, theirs) in measure(arguments, rows, is_batch=True).items():
             print(f"{name}, {rows:,} rows in one commit: Braid {ours:.3f} s, "
                   f"schemaless {untyped:.3f} s ({untyped / ours:.1f} times), SQLite {theirs:.3f} s")
+        ours, untyped, theirs = (1000 * each for each in measure_small_batches(arguments))
+        print(f"set, {SMALL_BATCH:,} random rows of {rows:,}: Braid {ours:.1f} ms, "
+              f"schemaless {untyped:.1f} ms, SQLite {theirs:.1f} ms")
 
 
 if __name__ == "__main__":

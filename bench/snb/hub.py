@@ -6,6 +6,8 @@ from pathlib import Path
 from systems import Json
 
 LEAVES = 500_000
+# Between the keys of a small batch.
+STRIDE = 397
 BATCH = 100_000
 
 
@@ -39,6 +41,11 @@ def requests() -> dict[str, Json]:
     nodes = "MATCH (a:Item) RETURN count(*), sum(a.score)"
     leaves, starts = range(7, LEAVES, LEAVES // 5), range(10**6, 10**6 + 3 * BATCH, BATCH)
     batch = f"UNWIND range($n, $n + {BATCH - 1}) AS i"
+    spread = f"UNWIND range($n, $n + {999 * STRIDE}, {STRIDE}) AS i MATCH (a:Item {{id: i}})"
+    update = f"{spread} SET a.score = a.score + 1"
+    lookups = [step for n in range(11, 21) for step in (
+        {**steps(update, range(n, n + 1))[0], "write": True, "timed": False},
+        *steps(f"{spread} RETURN count(*), sum(a.score)", range(n + 10, n + 11)))]
     return {
         "find an edge of the hub": {"steps": steps(f"{edge} RETURN b.id", leaves)},
         "merge an edge of the hub": writes(
@@ -47,6 +54,8 @@ def requests() -> dict[str, Json]:
         "delete an edge of the hub": writes(f"{edge} DELETE r", leaves, edges),
         "filter the hub's neighbours": {"steps": steps(
             "MATCH (:Item {id: 0})-[:Link]->(b:Item {score: $n}) RETURN count(*)", range(5))},
+        "UNWIND: update 1,000 nodes": writes(update, range(1, 11), nodes),
+        "UNWIND: 1,000 lookups after a commit": {"steps": lookups},
         "UNWIND: create nodes": writes(
             f"{batch} CREATE (:Item {{id: i, score: 1}})", starts, nodes),
         "UNWIND: update nodes": writes(
