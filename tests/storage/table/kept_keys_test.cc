@@ -96,7 +96,7 @@ TEST(KeptIndexKeys, OfRandomUpdatesThenAreTheUnchangedOnesAlsoAfterDecoding) {
       EXPECT_TRUE(read == change);
       EXPECT_EQ(keeps_label_keys(read), keeps_labels);
       for (std::size_t i = 0; i < is_kept.size(); ++i)
-        EXPECT_EQ(keeps_property_key(read, i), static_cast<bool>(is_kept[i])) << i;
+        EXPECT_EQ(keeps_property_key(read, i), keeps_labels && is_kept[i]) << i;
     }
   }
 }
@@ -146,6 +146,7 @@ TEST(KeptIndexKeys, WhenMalformedThenTheChangeSetIsCorrupt) {
 
   EXPECT_TRUE(is_corrupt(stored(nodes, 4, 7, ""))) << "no bits";
   EXPECT_TRUE(is_corrupt(stored(nodes, 4, 7, std::string(1, '\0')))) << "empty bits";
+  EXPECT_TRUE(is_corrupt(stored(nodes, 4, 7, "\1\2"))) << "changed labels";
   EXPECT_TRUE(is_corrupt(stored(nodes, 4, 7, "\2\1"))) << "bits behind the row";
   EXPECT_TRUE(is_corrupt(stored(nodes, 4, 7, "\1\1\1"))) << "a byte behind the bits";
   EXPECT_TRUE(is_corrupt(stored(nodes, 4, 0, "\1\1"))) << "an update of nothing";

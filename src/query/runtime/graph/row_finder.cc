@@ -227,7 +227,10 @@ Result<bool> RowFinder::find_in_views(const Probe& probe) {
     return 256 +
            static_cast<double>(rows != nullptr ? rows->count() : table_.shared_rows()->count());
   };
-  const std::size_t new_probes = std::max<std::size_t>(std::exchange(expected_, 0), 1);
+  // The keys of a batch are spread over the index, so each has to decode a block of its own.
+  constexpr std::size_t kProbesPerBatchKey = 4;
+  const std::size_t new_probes =
+      std::max<std::size_t>(kProbesPerBatchKey * std::exchange(expected_, 0), 1);
   probes_ += new_probes;
   indexes_.resize(probe.equal.size());
   bool is_found = false;

@@ -121,8 +121,11 @@ Result<DerivedViews::View> DerivedViews::get_if_due(const Key& key, double work,
   }
   const double worth = cost();
   if (work >= worth) return derive(key);
-  // A write does not wait for a view that only others gain by.
-  if (demand.work < worth || source_.keeps_image == nullptr || build_in_background(key))
+  if (demand.work < worth) return View();
+  // A write does not wait for a view that only others gain by, unless it is one of a few batches
+  // that have together paid for it.
+  constexpr double kBatchesMax = 16;
+  if (source_.keeps_image == nullptr ? kBatchesMax * work < worth : build_in_background(key))
     return View();
   return derive(key);
 }
