@@ -29,7 +29,7 @@ inline constexpr std::uint32_t kFirstFormat = 1;
 /// The newest format that this version reads and writes. 2 adds the record type `transaction`.
 /// 3 adds Json, schemaless graphs and edge types with several pairs of endpoints.
 /// 4 adds outbox consumers and fragments that store nullable vectors as variable-size lists.
-/// docs/formats/directory.md lists what 5 to 13 add.
+/// docs/formats/directory.md lists what 5 to 14 add.
 inline constexpr std::uint32_t kFormat = 14;
 
 struct FormatStamp {

@@ -4,7 +4,8 @@
 //
 // For example, an update of `age` in {age: 30, name: "Ann"} keeps the keys of the labels and of
 // `name`, and writes one entry. An update that changes the labels keeps no key, so that a lookup
-// can skip the fragments without its label. Layer: table. Threads: pure functions.
+// can skip the fragments without its label.
+// Layer: table. Threads: pure functions.
 #pragma once
 
 #include <cstddef>
