@@ -49,7 +49,8 @@ class LabelledLookups(FolderCase):
         self.assertGreater(len(list(self.path.glob("objects/fragments/*/*.arrow"))), 3)
 
         def found(label, n):
-            return sorted(graph.query(f"MATCH (x:{label} {{n: $n}}) RETURN x.of", {"n": n}).column())
+            rows = graph.query(f"MATCH (x:{label} {{n: $n}}) RETURN x.of", {"n": n})
+            return sorted(rows.column())
 
         self.assertEqual(found("B", 5), ["B"])
         graph.execute("MATCH (x:A) WHERE x.n < 50 SET x:B")
