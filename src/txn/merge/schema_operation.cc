@@ -12,10 +12,10 @@
 #include "storage/schema/named_syntax.h"
 #include "txn/merge/conversion.h"
 #include "txn/merge/foreseen_plan.h"
-#include "txn/merge/vector_audit.h"
 #include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
 #include "txn/merge/schema_successor.h"
+#include "txn/merge/vector_audit.h"
 
 namespace braid::merge {
 namespace {
