@@ -40,12 +40,8 @@ class LookupStage final : public RowExpander {
     }
     // Rows that are not flushed yet may not be counted.
     const double rows = 4096 + estimated_rows(context_.source, lookup_.table);
-    // A few scans cost less than hashing the rows that they return.
-    constexpr std::size_t kScansMin = 8;
-    const bool are_few_scans =
-        !context_.writer && finder_.is_scanning() && probes_ < kScansMin && input_.size < kScansMin;
     const auto lookups = static_cast<double>(probes_ + rows_found_);
-    return !are_few_scans && lookups * context_.request.options.rows_per_lookup > rows &&
+    return lookups * context_.request.options.rows_per_lookup > rows &&
            context_.budget.check_room(static_cast<std::uint64_t>(rows) * 512).ok();
   }
 
