@@ -33,6 +33,8 @@ RECIPES = SOURCE / "docs/user/data/recipes.md"
 SKILL = SOURCE / "skills/braid/SKILL.md"
 MANUAL = [README, *sorted((SOURCE / "docs/user").rglob("*.md")), *sorted(PAGES.glob("*.md")),
           *sorted((SOURCE / "docs/inputs").glob("*.md"))]
+if chosen := os.environ.get("BRAID_PAGES", "").split():
+    MANUAL = [page for page in MANUAL if page.name in chosen]
 NEED_DUCKDB = ("exporting.md", "kuzu.md", "sql.md")
 SEPARATOR = "=next-block="
 # The variables that the C++ examples use without declaring them.
@@ -70,10 +72,10 @@ class ExampleCase(unittest.TestCase):
         (self.folder / "examples").symlink_to(SOURCE / "examples")
 
     def prepare(self, page):
-        """Makes a folder with the sample graph, and with the files of tests/docs/PAGE."""
+        """Makes a folder with the tour's two graphs, and with the files of tests/docs/PAGE."""
         self.new_folder()
-        if page != TOUR:
-            self.run_shell(examples(TOUR, "sh")[:1])
+        if page not in (README, TOUR):
+            self.run_shell(examples(TOUR, "sh")[:2])
         if (files := SOURCE / "tests/docs" / page.stem).is_dir():
             shutil.copytree(files, self.folder, dirs_exist_ok=True)
 
@@ -181,7 +183,7 @@ class Recipes(ExampleCase):
 
     def check_graphs(self, graphs):
         made = {path.parent.name for path in self.folder.glob("*/FORMAT")}
-        self.assertEqual(made - {"graph"}, set(graphs))
+        self.assertEqual(made - {"graph", "team.braid"}, set(graphs))
         for name, (nodes, query, rows) in graphs.items():
             with self.subTest(graph=name):
                 self.assertEqual(self.query(name, "MATCH (n) RETURN count(*)"), [(nodes,)])
@@ -235,7 +237,7 @@ class Tutorial(ExampleCase):
 
     def test_question_about_the_packages_of_this_machine(self):
         self.new_folder()
-        answer = self.run_shell(examples(TOUR, "sh")[1:2])
+        answer = self.run_shell(examples(TOUR, "sh")[2:3])
         rows = [json.loads(line) for line in
                 (self.folder / "packages/data.jsonl").read_text().splitlines()]
         names = {line.split("|")[0].strip() for line in answer.splitlines() if " | " in line}
