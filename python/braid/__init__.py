@@ -3,23 +3,12 @@
 
 from . import _braid
 from ._braid import Cancellation
-from ._graph import Graph, Statement
+from ._changes import Change, Conflict
+from ._graph import Graph, WorkItem
 from ._inference import infer_schema
 from ._inputs import Input
 from ._open import connect, init, open
-from ._records import (
-    OURS,
-    THEIRS,
-    Blame,
-    Branch,
-    BuiltOn,
-    Change,
-    Commit,
-    Conflict,
-    Diff,
-    MergeResult,
-    Receipt,
-)
+from ._records import OURS, THEIRS, Blame, Branch, BuiltOn, Commit, Diff, MergeResult
 from ._review import (
     Blocker,
     CheckResult,
@@ -30,11 +19,12 @@ from ._review import (
     RequestSummary,
     Review,
 )
-from ._rows import Row, Rows
+from ._rows import Receipt, Row, Rows
 from ._serving import Server, serve
+from ._statement import Statement
 from ._transaction import Transaction
 from ._values import Edge, Node, Path, Point, Temporal
-from ._work import PermanentFailure, WorkItem, WorkReport
+from ._work import PermanentFailure, WorkReport
 from .errors import (
     AlreadyExistsError,
     CancelledError,

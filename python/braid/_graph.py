@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A graph on one branch, and its prepared statements."""
+"""A graph on one branch, and a work item. Each refers to the other."""
 
 import contextlib
 import datetime as dt
@@ -15,15 +15,17 @@ from typing import Any, Literal
 from . import _loading, _progress, _records, _review, _wording, errors
 from ._backend import Backend, Options, Params, Response, domain_operation, given, milliseconds
 from ._braid import Cancellation, Export, language_of, parse_rows
+from ._changes import Conflict
 from ._directory import Directory
-from ._language import Arguments, Language, named, show_line, writes
+from ._language import Arguments, Language
 from ._local import Local
-from ._records import Blame, Branch, Commit, Conflict, Diff, MergeResult, Receipt, Side
+from ._records import Blame, Branch, Commit, Diff, MergeResult, Side
 from ._remote import Remote
 from ._review import MergeRequest, Protection, RequestSummary
-from ._rows import Rows
+from ._rows import Receipt, Rows
+from ._statement import Statement, limits
 from ._transaction import Transaction
-from ._work import Worker, WorkItem, WorkReport
+from ._work import Worker, WorkReport
 
 _COMMANDS_ON_FILES = ("backup/", "backups/", "restore/", "copy/", "lint/", "schema/infer/")
 _FIELDS_THAT_WARN = {"node", "edge", "query", "query_file"}
@@ -50,11 +52,6 @@ def _result(response: Response, route: str, fields: Options) -> Any:
     return result
 
 
-def _limits(timeout: float | None, max_memory: int | None) -> Options:
-    return {"timeout_ms": None if timeout is None else max(milliseconds(timeout), 1),
-            "max_memory_bytes": max_memory}
-
-
 def _read_schema(reference: Callable[[], Backend | None], branch: str, at: str | None) -> str:
     backend = reference()
     if backend is None:
@@ -74,76 +71,37 @@ def _deliberate(choice: Any, conflict: Conflict) -> Any:
     return choice
 
 
-class Statement:
-    """A statement of `Graph.prepare`. Each run sees the current head of its branch."""
+class WorkItem:
+    """One attempt at a work item. `graph` is on the branch that the handler should write to."""
 
-    def __init__(self, graph: "Graph", text: str, lang: Language | None, name: str | None) -> None:
-        self._graph, self._text = graph, text
-        self._statements = graph._backend.statements
-        self._options = {**graph._place, "lang": lang or language_of(text)}
-        if name is not None:
-            self._options["name"] = name
-        self._compiled: Any = text
+    def __init__(self, target: "Graph", tenant: str, claim: Options) -> None:
+        self.id: str = claim["id"]
+        self.queue: str = claim["queue"]
+        self.payload: str = claim["payload"]
+        self.attempt: int = claim["attempt"]
+        self.epoch: int = claim["epoch"]
+        self.graph = target.on(claim["branch"])
+        self.lease_lost = False
+        self._target = target
+        self._ticket: Options = {"id": self.id, "epoch": self.epoch, "tenant": tenant}
 
-    def _prepare(self) -> "Statement":
-        try:
-            self._compiled = self._statements.prepare(self._text, self._options)
-        except errors.Error as error:
-            show_line(error, self._text)
-            raise
-        return self
+    def finish(self, text: str | None = None, params: Params | None = None, *,
+               lang: Language | None = None, result: str | None = None) -> Receipt:
+        """Makes the item succeed, in one commit with the mutation and the attempt's branch."""
+        fields = given(result=result, **self._ticket)
+        if self.graph.branch == self._target.branch:
+            return self._target.commit([{"op": "work.finish", **fields}], text, params, lang=lang)
+        written = Receipt() if text is None else self.graph.mutate(text, params, lang=lang)
+        return _records.receipt(self._target.command(
+            "work finish", merge=self.graph.branch, delete_branch=True,
+            branch=self._target.branch, **fields), written.rows)
 
-    def execute(self, params: Arguments | None = None, *, parameters: Arguments | None = None,
-                all: bool = False, timeout: float | None = None, max_memory: int | None = None,
-                cancel: Cancellation | None = None, **write: str | int | None) -> Rows:
-        """As `Graph.execute`."""
-        values = named(params, parameters)
-        if write:
-            self._graph._checked(write)
-        if not writes(self._text, self._options["lang"], self._options.get("name", "")):
-            try:
-                return self.query(values, timeout=timeout, max_memory=max_memory, cancel=cancel)
-            except errors.InvalidError as error:
-                # The graph has the last word: a server may know procedures that this parser lacks.
-                if error.details.get("method") != "mutate":
-                    raise
-        receipt = self._mutate(values, all, timeout, max_memory, cancel, write)
-        rows = Rows(receipt.rows._table, self._graph._schema)
-        rows._receipt = receipt
-        return rows
+    def defer(self, seconds: float = 0) -> None:
+        """Releases the item for later, and gives the attempt back."""
+        self._target.command("work defer", delay=f"{milliseconds(seconds)}ms", **self._ticket)
 
-    def query(self, params: Params | None = None, *, timeout: float | None = None,
-              max_memory: int | None = None, cancel: Cancellation | None = None) -> Rows:
-        """As `Graph.query`."""
-        options = self._options
-        if timeout is not None or max_memory is not None:
-            options = options | _limits(timeout, max_memory)
-        try:
-            table = self._statements.query(self._compiled, params, options, cancel)
-        except errors.Error as error:
-            show_line(error, self._text)
-            raise
-        return Rows(table, self._graph._schema)._warned()
-
-    def mutate(self, params: Params | None = None, *, all: bool = False,
-               timeout: float | None = None, max_memory: int | None = None,
-               cancel: Cancellation | None = None, **write: str | int | None) -> Receipt:
-        """As `Graph.mutate`."""
-        return self._mutate(params, all, timeout, max_memory, cancel, write)
-
-    def _mutate(self, params: Params | None, all: bool, timeout: float | None,
-                max_memory: int | None, cancel: Cancellation | None, write: Options) -> Receipt:
-        options: dict[str, Any] = {**self._options, "all": all}
-        if timeout is not None or max_memory is not None:
-            options |= _limits(timeout, max_memory)
-        if write or self._graph._at is not None:
-            options |= self._graph._write(write)
-        try:
-            body, table = self._statements.mutate(self._compiled, params, options, cancel)
-        except errors.Error as error:
-            show_line(error, self._text)
-            raise
-        return _records.receipt(body, Rows(table, self._graph._schema)._warned())
+    def __repr__(self) -> str:
+        return f"WorkItem(id={self.id!r}, payload={self.payload!r}, attempt={self.attempt})"
 
 
 class Graph:
@@ -161,7 +119,8 @@ class Graph:
         self._backend, self._branch, self._at = backend, branch, at
         self._place = given(branch=self.branch, snapshot=at)
         # Results keep this, and must not keep the graph open.
-        self._schema = functools.partial(_read_schema, weakref.ref(backend), self.branch, at)
+        self._schema: Callable[[], str] = functools.partial(
+            _read_schema, weakref.ref(backend), self.branch, at)
 
     @property
     def branch(self) -> str:
@@ -221,7 +180,7 @@ class Graph:
                 response = self._backend.call(route, fields, write, as_json=True)
             return _result(response, route, fields)
         except errors.Error as error:
-            _wording.reword(error, " ".join(name.split()))
+            errors.reword(error, " ".join(name.split()))
             raise
 
     # Statements
@@ -265,7 +224,7 @@ class Graph:
         backend = self._backend
         begin = functools.partial(Transaction, backend, self._schema,
                                   {"lang": lang, "branch": self.branch, "all": all,
-                                   **_limits(timeout, max_memory), **self._write(write)})
+                                   **limits(timeout, max_memory), **self._write(write)})
         if isinstance(backend, Directory):
             return backend.with_own("a transaction of several statements", begin)
         if not isinstance(backend, Local | Remote):
@@ -287,7 +246,7 @@ class Graph:
         try:
             response = self._backend.call("transaction", fields, self._write(write), as_json=True)
         except errors.Error as error:
-            _wording.reword(error, _wording.STATEMENT)
+            errors.reword(error, _wording.STATEMENT)
             raise
         rows = Rows(parse_rows(response.body), self._schema)._warned()
         return _records.receipt(response.decoded(), rows)
@@ -363,7 +322,7 @@ class Graph:
                 "schema/apply", self._write(write), schema=_loading.schema_text(schema),
                 yes=allow_drop, convert=convert or None, branch=self.branch))
         except errors.Error as error:
-            _wording.reword(error, "apply_schema")
+            errors.reword(error, "apply_schema")
             raise
 
     # Branches and history
@@ -595,4 +554,5 @@ class Graph:
         self._write({})
         fields = given(queue=queue, drain=drain, on_branch=on_branch, branch=self.branch,
                        tenant=tenant, **options)
-        return Worker(self, self._backend, fields, lease, stop or threading.Event()).run(handler)
+        return Worker(functools.partial(WorkItem, self), self._backend, fields, lease,
+                      stop or threading.Event()).run(handler)

@@ -5,17 +5,16 @@ import base64
 import collections
 import html
 import itertools
-from collections.abc import Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import Any
 
 from . import _picture, _sample
+from ._braid import Table
+from ._changes import Change, Json
 from ._values import Edge, Node, Path
 from ._vectors import abridged, is_vector
 
-if TYPE_CHECKING:
-    from ._records import Change, Diff
-    from ._rows import Rows
-
+_OtherUpdates = Mapping[tuple[str, str], Sequence[tuple[str, Any, Any]]]
 _ROWS_MAX, _COLUMNS_MAX, _CHARACTERS_MAX, _CHANGES_MAX, _PROPERTIES_MAX = 20, 30, 160, 10, 8
 _DRAWN_ROWS_MAX = 1000
 # Translucent, for light and dark themes. Deletions come first.
@@ -86,11 +85,11 @@ def _total(count: int, noun: str, shown: int) -> str:
     return _counted(count, noun) + f" (the first {shown} are shown)" * (count > shown)
 
 
-def _figure(rows: "Rows") -> list[str]:
+def _figure(table: Table, schema: Callable[[], str]) -> list[str]:
     """The picture is an image, because viewers that sanitise HTML remove an inline SVG."""
-    if not {"Json", "Time"} & set(rows._table.types()):  # no other column holds nodes or edges
+    if not {"Json", "Time"} & set(table.types()):  # no other column holds nodes or edges
         return []
-    sample = _sample.of_rows(rows._table.rows(0, _DRAWN_ROWS_MAX, tuple), rows._schema)
+    sample = _sample.of_rows(table.rows(0, _DRAWN_ROWS_MAX, tuple), schema)
     if not sample.vertices:
         return []
     counts = ((sum(vertex.is_returned for vertex in sample.vertices), sample.node_count, "node"),
@@ -98,22 +97,24 @@ def _figure(rows: "Rows") -> list[str]:
     caption = "The picture shows " + " and ".join(
         f"{shown} of " * (shown < count) + _counted(count, noun)
         for shown, count, noun in counts if count)
-    caption += f" from the first {_DRAWN_ROWS_MAX:,} rows." if len(rows) > _DRAWN_ROWS_MAX else "."
+    caption += f" from the first {_DRAWN_ROWS_MAX:,} rows" * (table.size() > _DRAWN_ROWS_MAX) + "."
     image = base64.b64encode(_picture.draw(sample).encode()).decode()
     return [f'<img src="data:image/svg+xml;base64,{image}" alt="The result as a graph" '
             'style="max-width:100%"/>', f"<p>{caption}</p>"]
 
 
-def of_rows(rows: "Rows") -> str:
-    parts = []
-    if rows.columns or rows.receipt is None:
-        parts = [*_figure(rows),
-                 _table(rows.columns[:_COLUMNS_MAX],
-                        (map(_value_cell, row[:_COLUMNS_MAX]) for row in rows[:_ROWS_MAX])),
-                 f"<p>{_total(len(rows), 'row', _ROWS_MAX)}, "
-                 f"{_total(len(rows.columns), 'column', _COLUMNS_MAX)}</p>"]
-    if rows.receipt is not None:
-        parts.append(f"<p>{html.escape(rows.receipt._summary())}</p>")
+def of_rows(table: Table, schema: Callable[[], str], summary: str | None) -> str:
+    """`summary` describes the receipt, if the statement was a write."""
+    parts, columns = [], table.names()
+    if columns or summary is None:
+        rows: list[tuple[Any, ...]] = table.rows(0, _ROWS_MAX, tuple)
+        parts = [*_figure(table, schema),
+                 _table(columns[:_COLUMNS_MAX],
+                        (map(_value_cell, row[:_COLUMNS_MAX]) for row in rows)),
+                 f"<p>{_total(table.size(), 'row', _ROWS_MAX)}, "
+                 f"{_total(len(columns), 'column', _COLUMNS_MAX)}</p>"]
+    if summary is not None:
+        parts.append(f"<p>{html.escape(summary)}</p>")
     return _block(parts)
 
 
@@ -131,11 +132,11 @@ def _properties(values: Mapping[str, Any]) -> str:
                             if value is not None))
 
 
-def _change_cells(change: "Change", diff: "Diff") -> list[str]:
+def _change_cells(change: Change, others: _OtherUpdates) -> list[str]:
     before, after = change.before or {}, change.after or {}
     if change.kind == "updated":
         names = change.changed or [n for n in before | after if before.get(n) != after.get(n)]
-        updates = [*getattr(diff, "_other_updates", {}).get((change.type, change.id), ()),
+        updates = [*others.get((change.type, change.id), ()),
                    *((name, before.get(name), after.get(name)) for name in names[:_PROPERTIES_MAX])]
         lines = [f"{_escaped(name)}: {_updated(old, new)}" for name, old, new in updates]
         if len(names) > _PROPERTIES_MAX:
@@ -150,7 +151,7 @@ def _change_cells(change: "Change", diff: "Diff") -> list[str]:
             _value_cell(change.type or ""), _value_cell(row), _cell("<br>".join(lines))]
 
 
-def _totals_by_type(changes: "Sequence[Change]") -> str:
+def _totals_by_type(changes: Sequence[Change]) -> str:
     counts = collections.Counter((change.type or "", change.kind) for change in changes)
     types = sorted({name for name, _ in counts}, key=lambda name: (-counts[name, "deleted"], name))
     table = _table(["type", *_COLOURS], (
@@ -160,16 +161,16 @@ def _totals_by_type(changes: "Sequence[Change]") -> str:
     return table + f"<p>{_total(len(types), 'type', _ROWS_MAX)}</p>" * (len(types) > _ROWS_MAX)
 
 
-def of_diff(diff: "Diff") -> str:
+def of_diff(diff: Sequence[Change], schema: Iterable[Json], others: _OtherUpdates) -> str:
     by_kind = {kind: [change for change in diff if change.kind == kind] for kind in _COLOURS}
     totals = ", ".join(f"{len(changes):,} {kind}" for kind, changes in by_kind.items())
     parts = [f"<p><b>{_counted(len(diff), 'changed row')}</b>: {totals}</p>"]
-    if schema := sorted(getattr(diff, "schema", ()), key=lambda change: bool(change["after"])):
+    if schema := sorted(schema, key=lambda change: bool(change["after"])):
         parts += [f"<p><b>{_total(len(schema), 'schema change', _ROWS_MAX)}</b></p>",
                   _table(schema[0], (map(_value_cell, one.values()) for one in schema[:_ROWS_MAX]))]
     rows: list[list[str]] = []
     for kind, changes in by_kind.items():
-        rows += (_change_cells(change, diff) for change in changes[:_CHANGES_MAX])
+        rows += (_change_cells(change, others) for change in changes[:_CHANGES_MAX])
         if (more := len(changes) - _CHANGES_MAX) > 0:
             rows.append([f'<td colspan="4" style="text-align:left;background:{_COLOURS[kind]}">'
                          f"… and {more:,} more {kind}</td>"])

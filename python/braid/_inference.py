@@ -14,7 +14,7 @@ from ._command import Command, Source
 from ._graph import Graph
 from ._inputs import Inputs, Kind, split_options
 from ._local import Local
-from ._records import Plan
+from ._rows import Plan
 from ._sources import Target, sources_of
 
 _SCHEMALESS = "schemaless"

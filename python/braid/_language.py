@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any, Literal
 
 from . import _braid, _wording
-from .errors import Error
+from .errors import Error, reword
 
 Language = Literal["cypher", "gq", "sql", "graphql", "sparql"]
 Arguments = Mapping[str, Any] | list[Any] | tuple[Any, ...]
@@ -41,7 +41,7 @@ def place_in_script(error: Error, script: str, offset: int, number: int) -> None
 
 
 def show_line(error: Error, text: str) -> None:
-    _wording.reword(error, _wording.STATEMENT)
+    reword(error, _wording.STATEMENT)
     if error.line is None or error.column is None:
         return
     for line in text.split("\n")[error.line - 1:error.line]:

@@ -12,6 +12,7 @@ from . import _progress, _records, errors
 from ._backend import Options, Response
 from ._command import Command, Source, fields_of
 from ._inputs import Inputs, Kind, Part, readable, split_options
+from ._rows import Plan, Receipt, Step
 from ._sources import Target, earlier_sources, sources_of
 from ._wording import warn
 
@@ -31,10 +32,9 @@ def schema_text(schema: str | os.PathLike[str]) -> str:
         raise errors.ParseError("the schema is not UTF-8", file=str(schema)) from error
 
 
-def plan_of(body: Options) -> _records.Plan:
-    return _records.Plan(
-        _records.Step(step["file"], step["role"], tuple(step["types"]), step["rows"],
-                      step["summary"])
+def plan_of(body: Options) -> Plan:
+    return Plan(
+        Step(step["file"], step["role"], tuple(step["types"]), step["rows"], step["summary"])
         for step in body.get("plan", ()))
 
 
@@ -54,7 +54,7 @@ def report(body: Options, parts: list[Part]) -> None:
         warn(f"bad rows skipped: {len(rows)}; the first: {first}", errors.LoadWarning)
 
 
-def receipt_of(body: Options, parts: list[Part]) -> _records.Receipt:
+def receipt_of(body: Options, parts: list[Part]) -> Receipt:
     report(body, parts)
     receipt = _records.refresh_receipt(body) if "outcome" in body else _records.receipt(body)
     vars(receipt).update(plan=plan_of(body), bad_rows=tuple(body["bad_rows"]))
@@ -168,7 +168,7 @@ def _previous_sources(previous: Any, data: Any, inputs: Inputs, target: Target) 
 
 def load(send: Send, schema: Callable[[], str], data: Any, infer: bool | None,
          options: Options, *, saves_memory: bool = False,
-         is_staged: bool = False) -> _records.Receipt:
+         is_staged: bool = False) -> Receipt:
     settings, fields = split_options(
         options, fields_of("load").keys() - {"data", "infer", "auto"} | {"skip_bad_rows"})
     if not isinstance(fields.get("rejects", False), bool):

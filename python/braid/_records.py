@@ -1,20 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Receipts and history, as read from the results of the routes."""
+"""History and merges. Also reads these and receipts from the results of the routes."""
 
 import dataclasses
 import datetime as dt
 import enum
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Any, ClassVar
+from typing import Any
 
-from . import _html, _wording, errors
+from . import _html, _rows, _wording, errors
 from ._braid import parse_rows, to_json
-from ._rows import Rows
+from ._changes import Change, Conflict, Json
+from ._rows import NO_ROWS, Receipt, Rows
 from ._vectors import brief_repr, complete_repr
 
-Json = dict[str, Any]
-_NO_ROWS = Rows(parse_rows(b"{}"))
+# Pickles of earlier releases look for these classes, and for the imported ones, in this module.
+Plan, Step = _rows.Plan, _rows.Step
 
 
 class Side(enum.Enum):
@@ -25,67 +26,6 @@ class Side(enum.Enum):
 
 
 OURS, THEIRS = Side.OURS, Side.THEIRS
-
-
-@dataclass(frozen=True)
-class Step:
-    """One reading of an input in an inferred load."""
-
-    file: str
-    role: str
-    types: tuple[str, ...]
-    rows: int
-    summary: str
-
-
-class Plan(tuple[Step, ...]):
-    """Prints as one line for each step."""
-
-    def __repr__(self) -> str:
-        return "\n".join(step.summary for step in self) or "Plan()"
-
-
-@dataclass(frozen=True)
-class Receipt:
-    """`commit` is None if nothing changed. A replay has the first `rows`, or `rows_unavailable`."""
-
-    commit: str | None = None
-    version: int = 0
-    key: str = ""
-    replayed: bool = False
-    nodes_inserted: int = 0
-    nodes_updated: int = 0
-    nodes_deleted: int = 0
-    edges_inserted: int = 0
-    edges_updated: int = 0
-    edges_deleted: int = 0
-    rows: Rows = field(default=_NO_ROWS, repr=False, compare=False)
-    results: list[Json] = field(default_factory=list, repr=False)
-    """One for each domain operation."""
-    # The receipt of a load overrides these.
-    plan: ClassVar[Plan] = Plan()
-    bad_rows: ClassVar[tuple[Json, ...]] = ()
-    """The skipped rows. Each has its `text`, its `error`, and details such as `file` and `line`."""
-    # The receipt of a refresh overrides these, which are as in MergeResult.
-    outcome: ClassVar[str | None] = None
-    conflicts: ClassVar[tuple["Conflict", ...]] = ()
-    changes: ClassVar[tuple[Json, ...]] = ()
-    request: ClassVar[int | None] = None
-    branch: ClassVar[str | None] = None
-
-    @property
-    def rows_unavailable(self) -> bool:
-        """As `Rows.unavailable`."""
-        return self.rows.unavailable
-
-    def _summary(self) -> str:
-        counts = [f"{count:,} {noun}{'s' * (count != 1)} {verb}" for noun in ("node", "edge")
-                  for verb in ("inserted", "updated", "deleted")
-                  if (count := getattr(self, f"{noun}s_{verb}"))]
-        commit = f"; commit {self.commit}" if self.commit else ""
-        commit += f"; waits in request {self.request}" if self.request else ""
-        return (", ".join(counts) or "no node or edge changed") + commit + (
-            " (replayed)" * self.replayed + " (rows unavailable)" * self.rows_unavailable)
 
 
 @dataclass(frozen=True)
@@ -125,23 +65,6 @@ class Blame:
     __str__ = complete_repr
 
 
-@dataclass(frozen=True)
-class Change:
-    """A row that was "inserted", "updated" or "deleted". An edge has `source` and `target`."""
-
-    kind: str
-    type: str
-    id: str
-    before: Json | None
-    after: Json | None
-    changed: list[str]
-    source: str | None
-    target: str | None
-
-    __repr__ = brief_repr
-    __str__ = complete_repr
-
-
 class Diff(list[Change]):
     """The changed rows. `schema` lists the changes to the schema."""
 
@@ -150,7 +73,8 @@ class Diff(list[Change]):
     """By type and id: the labels and endpoints that have changed, before and after."""
 
     def _repr_html_(self) -> str:
-        return _html.of_diff(self)
+        return _html.of_diff(self, getattr(self, "schema", ()),
+                             getattr(self, "_other_updates", {}))
 
     def _rows(self) -> Rows:
         rows: list[Json] = []
@@ -180,33 +104,6 @@ class Diff(list[Change]):
     def arrow(self) -> Any:
         """A pyarrow.Table with the columns of `df`."""
         return self._rows().to_arrow()
-
-
-@dataclass(frozen=True)
-class Conflict:
-    """`row` is the id of a node or edge. `property` is None if the whole row is in conflict."""
-
-    id: str
-    kind: str
-    type: str
-    row: str | None
-    property: str | None
-    base: Any
-    ours: Any
-    theirs: Any
-    message: str
-    resolved: bool
-    subject: str = field(default="", repr=False)
-    """The rows by their values, unless a key names them."""
-    ours_deletes: str = field(default="", repr=False)
-    theirs_deletes: str = field(default="", repr=False)
-    can_join: bool = field(default=False, repr=False)
-    """Whether `Graph.command("branch join", source=...)` would keep the rows of both sides."""
-    suggested_rule: str = field(default="", repr=False)
-    """The statement that declares a merge rule for the property, if one seems to fit."""
-
-    __repr__ = brief_repr
-    __str__ = complete_repr
 
 
 @dataclass(frozen=True)
@@ -256,7 +153,7 @@ _RECEIPT_FIELDS = {each.name for each in dataclasses.fields(Receipt)} - {"rows"}
 _RECEIPT_DEFAULTS = vars(Receipt())
 
 
-def receipt(body: Json, rows: Rows = _NO_ROWS) -> Receipt:
+def receipt(body: Json, rows: Rows = NO_ROWS) -> Receipt:
     if "receipt" in body:  # a command has these members at the top level
         commit_id = body["commit"] and body["commit"]["graph_commit_id"]
         body = {**body, **body["receipt"], "commit": commit_id}

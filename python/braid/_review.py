@@ -4,15 +4,14 @@
 import dataclasses
 import datetime as dt
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Literal, TypeVar
+from typing import Any, Literal, TypeVar
 
 from . import _records, _wording, errors
 from ._backend import Options
-from ._records import Commit, Conflict, Json, MergeResult
+from ._changes import Conflict, Json
+from ._records import Commit, MergeResult
 from ._values import Edge, Node, Path
-
-if TYPE_CHECKING:
-    from ._graph import Graph
+from ._view import View
 
 T = TypeVar("T")
 
@@ -139,7 +138,7 @@ class MergeRequest(RequestSummary):
     dropped: list[Json]
     commits: list[Commit] = field(repr=False)
     has_more_commits: bool = field(repr=False)
-    _graph: "Graph" = field(repr=False, compare=False)
+    _graph: View = field(repr=False, compare=False)
     properties: list[Json] = field(default_factory=list, repr=False)
     """For each property, how many updated rows have it `added`, `changed` or `cleared`."""
 
@@ -231,7 +230,7 @@ def summary(row: Json) -> RequestSummary:
     return _record(RequestSummary, row, number=row["request"])
 
 
-def request(graph: "Graph", body: Json) -> MergeRequest:
+def request(graph: View, body: Json) -> MergeRequest:
     return _record(MergeRequest, body, number=body["request"], _graph=graph, checks=None,
                    reviews=[_record(Review, row) for row in body["reviews"]],
                    comments=[_record(Comment, row) for row in body["comments"]],

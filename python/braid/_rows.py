@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The result of a query."""
+"""The rows of a statement and the receipt of a write. Each refers to the other."""
 
 import contextlib
 import copyreg
@@ -7,17 +7,16 @@ import functools
 import operator
 import sys
 from collections.abc import Callable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar, cast, overload
+from dataclasses import dataclass, field
+from typing import Any, ClassVar, cast, overload
 
 from . import _frames, _html, _network
-from ._braid import Table, table_of_pieces
+from ._braid import Table, parse_rows, table_of_pieces
+from ._changes import Conflict, Json
 from ._values import Edge, Node, Path
 from ._vectors import abridged, complete_repr
 from ._wording import warn
 from .errors import ClosedError, Error, GoneError, InvalidError, QueryWarning, UnsupportedError
-
-if TYPE_CHECKING:
-    from ._records import Receipt
 
 _BATCH_ROWS = 1024
 _SHOWN_ROWS = 10
@@ -258,7 +257,10 @@ class Rows(Sequence[Row]):
         print(self)
 
     def _repr_html_(self) -> str:
-        return f"<pre>{self!r}</pre>" if self.unavailable else _html.of_rows(self)
+        if self.unavailable:
+            return f"<pre>{self!r}</pre>"
+        summary = None if self._receipt is None else self._receipt._summary()
+        return _html.of_rows(self._table, self._schema, summary)
 
     def __repr__(self) -> str:
         if self._receipt is not None and not self.columns:
@@ -277,3 +279,67 @@ class Rows(Sequence[Row]):
         widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
         lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in cells]
         return "\n".join([*lines, f"({len(self)} row{'s' * (len(self) != 1)})"])
+
+
+NO_ROWS = Rows(parse_rows(b"{}"))
+
+
+@dataclass(frozen=True)
+class Step:
+    """One reading of an input in an inferred load."""
+
+    file: str
+    role: str
+    types: tuple[str, ...]
+    rows: int
+    summary: str
+
+
+class Plan(tuple[Step, ...]):
+    """Prints as one line for each step."""
+
+    def __repr__(self) -> str:
+        return "\n".join(step.summary for step in self) or "Plan()"
+
+
+@dataclass(frozen=True)
+class Receipt:
+    """`commit` is None if nothing changed. A replay has the first `rows`, or `rows_unavailable`."""
+
+    commit: str | None = None
+    version: int = 0
+    key: str = ""
+    replayed: bool = False
+    nodes_inserted: int = 0
+    nodes_updated: int = 0
+    nodes_deleted: int = 0
+    edges_inserted: int = 0
+    edges_updated: int = 0
+    edges_deleted: int = 0
+    rows: Rows = field(default=NO_ROWS, repr=False, compare=False)
+    results: list[Json] = field(default_factory=list, repr=False)
+    """One for each domain operation."""
+    # The receipt of a load overrides these.
+    plan: ClassVar[Plan] = Plan()
+    bad_rows: ClassVar[tuple[Json, ...]] = ()
+    """The skipped rows. Each has its `text`, its `error`, and details such as `file` and `line`."""
+    # The receipt of a refresh overrides these, which are as in MergeResult.
+    outcome: ClassVar[str | None] = None
+    conflicts: ClassVar[tuple[Conflict, ...]] = ()
+    changes: ClassVar[tuple[Json, ...]] = ()
+    request: ClassVar[int | None] = None
+    branch: ClassVar[str | None] = None
+
+    @property
+    def rows_unavailable(self) -> bool:
+        """As `Rows.unavailable`."""
+        return self.rows.unavailable
+
+    def _summary(self) -> str:
+        counts = [f"{count:,} {noun}{'s' * (count != 1)} {verb}" for noun in ("node", "edge")
+                  for verb in ("inserted", "updated", "deleted")
+                  if (count := getattr(self, f"{noun}s_{verb}"))]
+        commit = f"; commit {self.commit}" if self.commit else ""
+        commit += f"; waits in request {self.request}" if self.request else ""
+        return (", ".join(counts) or "no node or edge changed") + commit + (
+            " (replayed)" * self.replayed + " (rows unavailable)" * self.rows_unavailable)

@@ -16,7 +16,7 @@ from ._command import FRAMES_TYPE, Command
 from ._language import Arguments, named, place_in_script, show_line
 from ._local import Local
 from ._remote import WRITE_HEADERS, Body, Remote, lost, statement_fields
-from ._rows import Rows
+from ._rows import Receipt, Rows
 from .errors import Error, InvalidError, OutcomeUnknownError, UnavailableError, UnsupportedError
 
 
@@ -126,7 +126,7 @@ class Transaction:
         self._steps: _InProcess | _OnServer = (
             _InProcess(backend, options) if isinstance(backend, Local)
             else _OnServer(backend, options))
-        self._receipt: _records.Receipt | None = None
+        self._receipt: Receipt | None = None
         self._has_scripts = options["lang"] == "cypher"
         self.is_replay = self._steps.is_replay
         self._release = weakref.finalize(self, self._steps.rollback)
@@ -158,7 +158,7 @@ class Transaction:
     query = mutate = execute
 
     def load(self, data: Any, type: str | None = None, *, infer: bool | None = None,
-             **options: Any) -> _records.Receipt:
+             **options: Any) -> Receipt:
         """Stages what `Graph.load` would commit. The receipt has the counts, but no commit."""
         return _loading.load(self._steps.run_command, self._schema, data, infer,
                              dict(type=type, **options), is_staged=True)
@@ -167,7 +167,7 @@ class Transaction:
         """Adds a domain operation, such as `stage("kv.put", key="a", value="b")`."""
         self._steps.stage(domain_operation({"op": op, **arguments}))
 
-    def commit(self) -> _records.Receipt:
+    def commit(self) -> Receipt:
         """May be called again after an UnavailableError."""
         self._receipt = _records.receipt(self._steps.commit())
         self._release()
@@ -177,7 +177,7 @@ class Transaction:
         self._release()
 
     @property
-    def receipt(self) -> _records.Receipt:
+    def receipt(self) -> Receipt:
         if self._receipt is None:
             raise InvalidError("the transaction has not committed")
         return self._receipt

@@ -9,10 +9,7 @@ import json
 import sys
 import warnings
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple
-
-if TYPE_CHECKING:
-    from .errors import Error
+from typing import Any, NamedTuple
 
 STATEMENT = "statement"
 """The caller of a statement. Other callers are the name of a command, or "" for any method."""
@@ -141,21 +138,6 @@ def in_python(value: Any, caller: str = "") -> Any:
         return text + _PHRASES.get(found.text, own or found.text)
 
     return _spelled(value, append)
-
-
-def reword(error: "Error", caller: str = "") -> None:
-    """Sets the message and the details that have references, for this caller."""
-    if not error._marked:
-        return
-    message, details = error._marked["error"], error._marked.get("details") or {}
-    if isinstance(option := details.get("option"), str):
-        error._option = in_python(option, caller).partition("=")[0]
-        if message.startswith(f"{option}:"):
-            message = error._option + message.removeprefix(option)
-    error.message = in_python(message, caller)
-    error.args = (error.message,)
-    error.details.update((name, in_python(value, caller)) for name, value in details.items()
-                         if name != "option" and value != plain(value))
 
 
 def warn(text: str, category: type[Warning]) -> None:

@@ -8,15 +8,10 @@ import threading
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any, Generic, Protocol, TypeVar
 
-from . import _records
-from ._backend import Backend, Options, Params, given, milliseconds
-from ._language import Language
+from ._backend import Backend, Options, given, milliseconds
 from .errors import Error, UnavailableError
-
-if TYPE_CHECKING:
-    from ._graph import Graph
 
 _log = logging.getLogger("braid")
 # The numbers of work::Finish::Outcome and work::State.
@@ -38,43 +33,21 @@ class WorkReport:
     retried: int = 0
 
 
-class WorkItem:
-    """One attempt at a work item. `graph` is on the branch that the handler should write to."""
-
-    def __init__(self, target: "Graph", tenant: str, claim: Options) -> None:
-        self.id: str = claim["id"]
-        self.queue: str = claim["queue"]
-        self.payload: str = claim["payload"]
-        self.attempt: int = claim["attempt"]
-        self.epoch: int = claim["epoch"]
-        self.graph = target.on(claim["branch"])
-        self.lease_lost = False
-        self._target = target
-        self._ticket: Options = {"id": self.id, "epoch": self.epoch, "tenant": tenant}
-
-    def finish(self, text: str | None = None, params: Params | None = None, *,
-               lang: Language | None = None, result: str | None = None) -> _records.Receipt:
-        """Makes the item succeed, in one commit with the mutation and the attempt's branch."""
-        fields = given(result=result, **self._ticket)
-        if self.graph.branch == self._target.branch:
-            return self._target.commit([{"op": "work.finish", **fields}], text, params, lang=lang)
-        written = _records.Receipt() if text is None else self.graph.mutate(text, params, lang=lang)
-        return _records.receipt(self._target.command(
-            "work finish", merge=self.graph.branch, delete_branch=True,
-            branch=self._target.branch, **fields), written.rows)
-
-    def defer(self, seconds: float = 0) -> None:
-        """Releases the item for later, and gives the attempt back."""
-        self._target.command("work defer", delay=f"{milliseconds(seconds)}ms", **self._ticket)
-
-    def __repr__(self) -> str:
-        return f"WorkItem(id={self.id!r}, payload={self.payload!r}, attempt={self.attempt})"
+class _Attempt(Protocol):
+    id: str
+    attempt: int
+    lease_lost: bool
 
 
-class Worker:
-    def __init__(self, graph: "Graph", backend: Backend, fields: Options, lease: float,
-                 stop: threading.Event) -> None:
-        self._graph, self._backend, self._lease, self._stop = graph, backend, lease, stop
+_Item = TypeVar("_Item", bound=_Attempt)
+
+
+class Worker(Generic[_Item]):
+    """`make_item` makes the handler's argument from the tenant and the claim."""
+
+    def __init__(self, make_item: Callable[[str, Options], _Item], backend: Backend,
+                 fields: Options, lease: float, stop: threading.Event) -> None:
+        self._make_item, self._backend, self._lease, self._stop = make_item, backend, lease, stop
         self._fields = {**fields, "lease": f"{milliseconds(lease)}ms"}
         self._report = WorkReport()
 
@@ -105,7 +78,7 @@ class Worker:
                 self._report.failed += 1
         return state
 
-    def _renew(self, item: WorkItem, attempt: Options, done: threading.Event) -> None:
+    def _renew(self, item: _Item, attempt: Options, done: threading.Event) -> None:
         renewed = time.monotonic()
         while not item.lease_lost and not done.wait(self._lease / 3):
             sent = time.monotonic()
@@ -116,10 +89,10 @@ class Worker:
                 _log.warning("the lease of %s was not renewed: %s", item.id, error.message)
                 item.lease_lost = time.monotonic() >= renewed + self._lease
 
-    def _attempt(self, handler: Callable[[WorkItem], object], attempt: Options) -> Options:
+    def _attempt(self, handler: Callable[[_Item], object], attempt: Options) -> Options:
         if self._stop.is_set():
             return {**attempt, "deferred": True}
-        item, done = WorkItem(self._graph, self._fields["tenant"], attempt), threading.Event()
+        item, done = self._make_item(self._fields["tenant"], attempt), threading.Event()
         try:
             threading.Thread(target=self._renew, args=(item, attempt, done), daemon=True).start()
             if inspect.iscoroutine(returned := handler(item)):
@@ -144,7 +117,7 @@ class Worker:
             while not self._stop.wait(pause) and not self._step("poll", None)["answer"]:
                 pause = min(2 * pause, _IDLE_SECONDS_MAX)
 
-    def run(self, handler: Callable[[WorkItem], object]) -> WorkReport:
+    def run(self, handler: Callable[[_Item], object]) -> WorkReport:
         if not callable(handler) or inspect.iscoroutinefunction(handler):
             raise TypeError("the handler must be a function that is not async")
         attempt = None

@@ -2,12 +2,10 @@
 """The exceptions: one class for each kind of error, and subclasses for the common codes."""
 
 import json
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from ._wording import plain, reword
-
-if TYPE_CHECKING:
-    from ._records import Conflict
+from ._changes import Conflict
+from ._wording import in_python, plain
 
 
 class Error(Exception):
@@ -110,7 +108,7 @@ class MergeConflictsError(ConflictError):
     """The merge has unresolved conflicts, and the target is unchanged."""
 
     code = "merge_conflicts"
-    conflicts: "tuple[Conflict, ...]" = ()
+    conflicts: tuple[Conflict, ...] = ()
     _values: dict[str, Any]
     """`response` with its types, until `Graph.merge` has made `conflicts` from it."""
 
@@ -217,6 +215,21 @@ _KINDS: dict[str, type[Error]] = {
 _CODES = {each.code: each for kind in _KINDS.values() for each in kind.__subclasses__()
           if "code" in vars(each)}
 _CODES["stale_version"] = PreconditionFailedError
+
+
+def reword(error: Error, caller: str = "") -> None:
+    """Sets the message and the details that have references, for this caller."""
+    if not error._marked:
+        return
+    message, details = error._marked["error"], error._marked.get("details") or {}
+    if isinstance(option := details.get("option"), str):
+        error._option = in_python(option, caller).partition("=")[0]
+        if message.startswith(f"{option}:"):
+            message = error._option + message.removeprefix(option)
+    error.message = in_python(message, caller)
+    error.args = (error.message,)
+    error.details.update((name, in_python(value, caller)) for name, value in details.items()
+                         if name != "option" and value != plain(value))
 
 
 def from_response(body: bytes) -> Error:
