@@ -117,28 +117,35 @@ std::string storage_metrics(Pipeline& pipeline, std::string_view tenant) {
     const std::string name = json::to_text(graph->name);
     const std::string label = fmt::format("{{graph={}}}", name);
     if (const auto status = engine::storage_status(graph->graph)) {
-      add("log_unpacked_records", "Log records after the last packing", status->unpacked_records,
-          label);
+      add("log_unpacked_records", "Log records after the last packing or truncation",
+          status->unpacked_records, label);
       for (const engine::StorageStatus::Failures& failures : status->failures) {
-        add("maintenance_failures_total", "Background maintenance that failed", failures.count,
+        add("maintenance_failures_total",
+            "Failures of a background task: flush, packing or checkpoint", failures.count,
             fmt::format(R"({{graph={},task="{}"}})", name, failures.task));
       }
       if (const auto free_bytes = env::free_disk_bytes(status->directory)) {
         add("disk_bytes", "Disk space of the graph's directory, or of its cache",
             pipeline.storage_watch().disk_bytes(status->directory), label);
-        add("disk_free_bytes", "Free space on that disk", *free_bytes, label);
+        add("disk_free_bytes", "Free space on the disk of the graph's directory or cache",
+            *free_bytes, label);
       }
     }
     if (graph->shared == nullptr) continue;
     const cluster::Placement now = graph->shared->placement();
-    add("writer", "Whether this server is the writer", graph->is_writer ? 1U : 0U, label);
-    add("placement_epoch", "The epoch of the writer's lease", now.lease.placement_epoch, label);
-    add("storage_up", "Whether the back end answers", now.is_reachable ? 1U : 0U, label);
-    add("promotions_total", "Times that this server took over", now.promotions, label);
-    add("demotions_total", "Times that this server was deposed", now.demotions, label);
+    add("writer", "1 if this server is the writer of a graph in shared storage",
+        graph->is_writer ? 1U : 0U, label);
+    add("placement_epoch", "The epoch of the writer's lease on a graph in shared storage",
+        now.lease.placement_epoch, label);
+    add("storage_up", "1 if the shared storage of a graph answers", now.is_reachable ? 1U : 0U,
+        label);
+    add("promotions_total", "Times that this server became the writer of a graph", now.promotions,
+        label);
+    add("demotions_total", "Times that this server ceased to be the writer of a graph",
+        now.demotions, label);
   }
   for (const auto& [kind, count] : storage_requests()) {
-    add("storage_requests_total", "Requests to back ends", count,
+    add("storage_requests_total", "Requests to shared storage", count,
         fmt::format("{{kind=\"{}\"}}", kind));
   }
   add("forwarded_requests_total", "Requests that another server answered",
@@ -146,23 +153,28 @@ std::string storage_metrics(Pipeline& pipeline, std::string_view tenant) {
   if (Retention* const retention = pipeline.options().retention) {
     const Retention::Totals& totals = retention->totals();
     add("retention_runs_total", "Runs of the retention policy on a graph", totals.runs);
-    add("retention_failures_total", "Runs that failed", totals.failures);
-    add("retention_removed_bytes_total", "Bytes that they removed", totals.bytes_removed);
-    add("retention_truncated_records_total", "Log records that they truncated",
+    add("retention_failures_total", "Runs of the retention policy that failed", totals.failures);
+    add("retention_removed_bytes_total", "Bytes that the retention policy removed",
+        totals.bytes_removed);
+    add("retention_truncated_records_total", "Log records that the retention policy truncated",
         totals.records_truncated);
     for (const Retention::Successes& last : retention->successes()) {
       const auto seconds = static_cast<std::uint64_t>(last.backup_ms / 1000);
       if (last.graph.empty()) {
-        add("catalog_backup_failures_total", "Backups of the catalog that failed",
+        add("catalog_backup_failures_total", "Scheduled backups of a cluster's catalog that failed",
             last.backup_failures);
-        add("catalog_backup_last_success_timestamp_seconds", "When one last succeeded", seconds);
+        add("catalog_backup_last_success_timestamp_seconds",
+            "When a scheduled backup of a cluster's catalog last succeeded", seconds);
       } else if (last.tenant == tenant) {
         const std::string label = fmt::format("{{graph={}}}", json::to_text(last.graph));
-        add("retention_last_success_timestamp_seconds", "When a run last succeeded",
+        add("retention_last_success_timestamp_seconds",
+            "When the retention policy last succeeded on a graph",
             static_cast<std::uint64_t>(last.round_ms / 1000), label);
         if (!retention->has_backups()) continue;
-        add("backup_failures_total", "Scheduled backups that failed", last.backup_failures, label);
-        add("backup_last_success_timestamp_seconds", "When one last succeeded", seconds, label);
+        add("backup_failures_total", "Scheduled backups of a graph that failed",
+            last.backup_failures, label);
+        add("backup_last_success_timestamp_seconds",
+            "When a scheduled backup of a graph last succeeded", seconds, label);
       }
     }
   }
@@ -179,7 +191,8 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
   };
   const LaneCounts running = pipeline.admission().running();
   for (std::size_t lane = 0; lane < running.size(); ++lane) {
-    gauge(fmt::format("running_{}s", kLaneNames[lane]), "Admitted requests", running[lane]);
+    gauge(fmt::format("running_{}s", kLaneNames[lane]),
+          fmt::format("Admitted {}s that have not finished", kLaneNames[lane]), running[lane]);
   }
   if (const auto& connections = pipeline.options().connection_count) {
     gauge("http_connections", "Open connections", connections());
@@ -189,19 +202,22 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
   gauge("commit_time_ahead_seconds", "The largest lead of a graph's commit time over the clock",
         commit_time_ahead_seconds(call.cluster(), call.identity().tenant));
   gauge("query_memory_bytes", "Memory of running statements", pipeline.memory()->bytes_used);
-  gauge("query_memory_limit_bytes", "The limit of that memory", pipeline.memory()->bytes_max);
-  gauge("queued_reads", "Reads that take turns for that memory", pipeline.memory_queue()->size());
+  gauge("query_memory_limit_bytes", "The limit of the memory of running statements",
+        pipeline.memory()->bytes_max);
+  gauge("queued_reads", "Reads that take turns for the memory of running statements",
+        pipeline.memory_queue()->size());
   gauge("processors", "The processors that queries may use", env::real_env().workers.parallelism());
   const env::CachePool& caches = env::CachePool::of_process();
   gauge("memory_limit_bytes", "The memory budget of the process", env::memory_bytes());
   gauge("work_memory_bytes", "Memory of statements and index builds", env::work_bytes());
   gauge("cache_memory_bytes", "Memory of all caches", caches.bytes());
-  gauge("cache_evictions_total", "Entries evicted for lack of memory", caches.evictions());
+  gauge("cache_evictions_total", "Cache entries evicted for lack of memory", caches.evictions());
   gauge("array_memory_bytes", "Memory of decoded columns and adjacency lists",
         env::CacheMemory::of_process().heap_bytes());
   if (const env::HeapWatch* const heap = caches.heap_watch()) {
-    gauge("heap_memory_bytes", "The heap when it was last measured", heap->heap_bytes());
-    gauge("heap_evictions_total", "Entries evicted because the heap was too large",
+    gauge("heap_memory_bytes", "The size of the heap when it was last measured",
+          heap->heap_bytes());
+    gauge("heap_evictions_total", "Cache entries evicted because the heap was too large",
           heap->evictions());
   }
   text += storage_metrics(pipeline, call.identity().tenant);
