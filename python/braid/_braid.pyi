@@ -10,9 +10,13 @@ version: str
 frames_type: str
 
 class Cancellation:
-    def cancel(self) -> None: ...
+    """Stops the calls that were given it as `cancel`. They then raise `CancelledError`."""
+    def __init__(self) -> None: ...
+    def cancel(self) -> None:
+        """Cancels those calls, and all later ones. Any thread may call it."""
     @property
-    def cancelled(self) -> bool: ...
+    def cancelled(self) -> bool:
+        """Whether `Cancellation.cancel` has been called."""
 
 class Statement: ...
 

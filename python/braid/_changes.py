@@ -11,7 +11,16 @@ Json = dict[str, Any]
 
 @dataclass(frozen=True)
 class Change:
-    """A row that was "inserted", "updated" or "deleted". An edge has `source` and `target`."""
+    """One changed node or edge of a `Diff`.
+
+    Attributes:
+        kind: `"inserted"`, `"updated"` or `"deleted"`.
+        type, id: The type and the id of the row.
+        before: Its earlier properties, or None if it was inserted.
+        after: Its later properties, or None if it was deleted.
+        changed: The names of the properties that an update changed.
+        source, target: The ids of an edge's endpoints. They are None for a node.
+    """
 
     kind: str
     type: str
@@ -28,7 +37,22 @@ class Change:
 
 @dataclass(frozen=True)
 class Conflict:
-    """`row` is the id of a node or edge. `property` is None if the whole row is in conflict."""
+    """One conflict of a merge, revert, cherry-pick or refresh.
+
+    Attributes:
+        id: The id of the conflict, for `Graph.resolve`.
+        kind: Its cause, such as `"divergent_update"` or `"delete_vs_update"`.
+        type, row: The type and the id of the node or edge.
+        property: The property, or None if the whole row is in conflict.
+        base, ours, theirs: The values in the common ancestor, the target and the source.
+        message: A description for people.
+        resolved: Whether a strategy or a resolution has answered it.
+        subject: The rows by their values, unless a key names them.
+        ours_deletes, theirs_deletes: What the choice of that side would delete.
+        can_join: Whether `braid branch join` would keep the rows of both sides.
+        suggested_rule: The statement that declares a merge rule for the property, if one seems to
+            fit.
+    """
 
     id: str
     kind: str
@@ -41,13 +65,10 @@ class Conflict:
     message: str
     resolved: bool
     subject: str = field(default="", repr=False)
-    """The rows by their values, unless a key names them."""
     ours_deletes: str = field(default="", repr=False)
     theirs_deletes: str = field(default="", repr=False)
     can_join: bool = field(default=False, repr=False)
-    """Whether `Graph.command("branch join", source=...)` would keep the rows of both sides."""
     suggested_rule: str = field(default="", repr=False)
-    """The statement that declares a merge rule for the property, if one seems to fit."""
 
     __repr__ = brief_repr
     __str__ = complete_repr

@@ -72,7 +72,15 @@ def _deliberate(choice: Any, conflict: Conflict) -> Any:
 
 
 class WorkItem:
-    """One attempt at a work item. `graph` is on the branch that the handler should write to."""
+    """One attempt at a work item, which `Graph.work` passes to its handler.
+
+    Attributes:
+        id, queue, payload: As they were submitted.
+        attempt: The number of this attempt, from 1.
+        epoch: The epoch of the lease, which increases with each claim.
+        graph: A view of the branch that the handler should write to.
+        lease_lost: Becomes true when the lease is lost. The handler should then stop.
+    """
 
     def __init__(self, target: "Graph", tenant: str, claim: Options) -> None:
         self.id: str = claim["id"]
@@ -87,7 +95,18 @@ class WorkItem:
 
     def finish(self, text: str | None = None, params: Params | None = None, *,
                lang: Language | None = None, result: str | None = None) -> Receipt:
-        """Makes the item succeed, in one commit with the mutation and the attempt's branch."""
+        """Makes the item succeed, in one commit with a statement and the attempt's branch.
+
+        Args:
+            text: A statement that writes. It takes effect exactly once.
+            result: A text that is stored with the item.
+
+        Returns:
+            The receipt.
+
+        Raises:
+            StaleFenceError: The lease is lost.
+        """
         fields = given(result=result, **self._ticket)
         if self.graph.branch == self._target.branch:
             return self._target.commit([{"op": "work.finish", **fields}], text, params, lang=lang)
@@ -97,7 +116,11 @@ class WorkItem:
             branch=self._target.branch, **fields), written.rows)
 
     def defer(self, seconds: float = 0) -> None:
-        """Releases the item for later, and gives the attempt back."""
+        """Releases the item for later, and gives the attempt back.
+
+        Args:
+            seconds: The time until it may be claimed again.
+        """
         self._target.command("work defer", delay=f"{milliseconds(seconds)}ms", **self._ticket)
 
     def __repr__(self) -> str:
@@ -105,14 +128,36 @@ class WorkItem:
 
 
 class Graph:
-    """A graph on one branch, from `braid.connect`, `open` or `init`. Threads may share it.
+    """A graph on one branch, from `braid.connect`, `braid.open` or `braid.init`.
 
-    `**write` stands for the options `key` (the idempotency key), `purpose`, `if_commit`,
-    `if_version` and `fence` ("EPOCH:TOKEN").
+    Threads may share a graph, and a `with` block closes it. `Graph.on` and `Graph.at` return views,
+    which are graphs on another branch or at one commit. A write through a view of one commit raises
+    `ReadOnlyError`.
+
+    Attributes:
+        receipt: The receipt of the load of `braid.init(location, infer=data)`, with its plan.
+            Otherwise it is None.
+
+    Common arguments:
+        params: The values of the statement's parameters, by name. `execute` also takes a list, for
+            `$1`, `$2` and so on.
+        parameters: Another name for `params`.
+        lang: The language of the statement. It is detected by default.
+        name: Selects one query of a text that defines several.
+        all: Allows a `.gq` update or delete without `where`.
+        timeout: The time limit of a statement in seconds, after which it raises
+            `DeadlineExceededError`.
+        max_memory: The memory limit of a statement in bytes.
+        cancel: A `Cancellation` with which another thread can stop the call. A server does not
+            support it.
+        **write: The options of a write. `key` is the idempotency key: a repeated call with it is
+            applied once. `purpose` is the reason, which the commit stores. `if_commit` and
+            `if_version` raise `PreconditionFailedError` unless the branch is at that commit or
+            version. `fence` is a fencing token, `"EPOCH:TOKEN"`, and an outdated one raises
+            `StaleFenceError`.
     """
 
     receipt: Receipt | None = None
-    """That of the load of `braid.init(location, infer=data)`, with its plan."""
     _WRITE_OPTIONS = frozenset({"key", "purpose", "if_commit", "if_version", "fence"})
 
     def __init__(self, backend: Backend, branch: str | None = None, at: str | None = None) -> None:
@@ -124,10 +169,14 @@ class Graph:
 
     @property
     def branch(self) -> str:
+        """The name of this view's branch."""
         return "main" if self._branch is None else self._branch
 
     def close(self) -> None:
-        """Closes the graph and its views. On a view from `on` or `at`, it does nothing."""
+        """Closes the graph and its views. On a view, it does nothing.
+
+        It cancels the calls of other threads, and rolls back open transactions.
+        """
         if self._branch is None:
             self._backend.close()
 
@@ -158,9 +207,18 @@ class Graph:
         return _result(response, route, fields)
 
     def command(self, name: str, /, **fields: Any) -> Any:
-        """Runs a command such as "tag create", and returns its JSON. It ignores this view's branch.
+        """Runs a command of the `braid` program. It ignores this view's branch, so pass `branch`.
 
-        The fields are those of the command's HTTP route. Write `from_` for `from`.
+        Args:
+            name: The command, such as `"tag create"`.
+            **fields: The fields of the command's HTTP route. Write `from_` for `from`.
+
+        Returns:
+            The command's result, as plain JSON values.
+
+        Raises:
+            UnsupportedError: The command names files, as `backup` does, and the graph is on a
+                server.
         """
         fields = {field.removesuffix("_"):
                   os.fspath(value) if isinstance(value, os.PathLike) else value
@@ -189,9 +247,18 @@ class Graph:
                 parameters: Arguments | None = None, name: str | None = None, all: bool = False,
                 timeout: float | None = None, max_memory: int | None = None,
                 cancel: Cancellation | None = None, **write: str | int | None) -> Rows:
-        """Runs a read, a write or a script, and returns the rows of its last statement.
+        """Runs a read, a write or a script. Each statement that writes is one commit.
 
-        Each write is one commit. The result then has a `receipt`.
+        Args:
+            text: The statement or script.
+
+        Returns:
+            The rows of the last statement. After a write, they have a `Rows.receipt`.
+
+        Raises:
+            ParseError: The text has a syntax error.
+            TypeCheckError: An expression or a value has the wrong type.
+            ConstraintViolationError: A write would violate the schema.
         """
         return Statement(self, text, lang, name).execute(
             params, parameters=parameters, all=all, timeout=timeout, max_memory=max_memory,
@@ -200,7 +267,17 @@ class Graph:
     def query(self, text: str, params: Params | None = None, lang: Language | None = None, *,
               name: str | None = None, timeout: float | None = None,
               max_memory: int | None = None, cancel: Cancellation | None = None) -> Rows:
-        """Runs a read. The language is detected without `lang`. `timeout` is in seconds."""
+        """Runs a statement that only reads.
+
+        Args:
+            text: The statement.
+
+        Returns:
+            Its rows.
+
+        Raises:
+            InvalidError: The statement is wrong, or it writes.
+        """
         return Statement(self, text, lang, name).query(
             params, timeout=timeout, max_memory=max_memory, cancel=cancel)
 
@@ -208,19 +285,40 @@ class Graph:
                name: str | None = None, all: bool = False, timeout: float | None = None,
                max_memory: int | None = None, cancel: Cancellation | None = None,
                **write: str | int | None) -> Receipt:
-        """Commits one statement. `all` allows a .gq update or delete without `where`."""
+        """Runs a statement that writes, and commits it. Its errors are those of `Graph.execute`.
+
+        Args:
+            text: The statement.
+
+        Returns:
+            The receipt, which has the returned rows.
+        """
         return Statement(self, text, lang, name)._mutate(
             params, all, timeout, max_memory, cancel, write)
 
     def prepare(self, text: str, lang: Language | None = None, *,
                 name: str | None = None) -> Statement:
-        """Compiles a statement once. A .gq statement must declare its parameters."""
+        """Compiles a statement once, to run it many times. A server checks it only when it runs.
+
+        Args:
+            text: The statement. In `.gq`, it must declare its parameters.
+
+        Returns:
+            The statement, bound to this view.
+        """
         return Statement(self, text, lang, name)._prepare()
 
     def transaction(self, lang: Literal["cypher", "gq"] = "cypher", *, all: bool = False,
                     timeout: float | None = None, max_memory: int | None = None,
                     **write: str | int | None) -> Transaction:
-        """Begins a serializable transaction. The limits apply to each statement."""
+        """Begins a serializable transaction of several statements. The limits apply to each.
+
+        Args:
+            lang: The language of all its statements.
+
+        Returns:
+            The open transaction. A `with` block commits it.
+        """
         backend = self._backend
         begin = functools.partial(Transaction, backend, self._schema,
                                   {"lang": lang, "branch": self.branch, "all": all,
@@ -235,9 +333,14 @@ class Graph:
     def commit(self, operations: Iterable[Params], text: str | None = None,
                params: Params | None = None, lang: Language | None = None,
                **write: str | int | None) -> Receipt:
-        """Commits operations such as `{"op": "kv.put", ...}` together with a mutation.
+        """Commits domain operations, and optionally one statement, atomically.
 
-        The receipt has the `rows` that the mutation returns.
+        Args:
+            operations: Dictionaries such as `{"op": "kv.put", "key": "a", "value": "b"}`.
+            text: A statement that writes to this branch.
+
+        Returns:
+            The receipt, with the `results` of the operations and the `rows` of the statement.
         """
         fields = given(operations=list(map(domain_operation, operations)), params=params)
         if text is not None:
@@ -254,11 +357,26 @@ class Graph:
     def load(self, data: Any, type: str | None = None, *,
              mode: Literal["append", "merge", "replace", "overwrite", "refresh"] = "append",
              infer: bool | None = None, **options: Any) -> Receipt:
-        """Commits files, frames, dictionaries or NetworkX graphs, or a list or mapping of these.
+        """Loads data in one commit. Guesses and skipped rows cause a `LoadWarning`.
 
-        With `infer`, the engine finds the types, keys and edges, and the receipt has its `plan`.
-        That is the default for data without a type in a schemaless graph. The options are those of
-        `**write` and of `braid load`, such as `from_column`; `Input` gives one input its own.
+        Args:
+            data: A path, pattern, directory, open file or `bytes`; a pandas or Polars frame, or an
+                Arrow stream; an iterable of dictionaries; a NetworkX graph; an `Input`; a list of
+                these; or a dictionary from types to these.
+            type: The node or edge type of the rows.
+            mode: How the rows combine with the existing ones, as in `braid load`.
+            infer: Finds the types, keys and edges. That is the default for data without a type in a
+                schemaless graph.
+            **options: Those of `**write`, and those of `braid load` as keywords, such as
+                `from_column="a"`, `header=False` or `rename={"column": "property"}`.
+                `skip_bad_rows=True` loads only the good rows.
+
+        Returns:
+            The receipt, with its `plan` and `bad_rows`.
+
+        Raises:
+            KeyConflictError: The mode is `"append"`, and a row with the same key exists.
+            MergeConflictsError: A refresh has unresolved conflicts.
         """
         write = self._write({name: options.pop(name, None) for name in self._WRITE_OPTIONS})
         return _loading.load(lambda command: self._backend.call(command.route, {}, write, command),
@@ -269,9 +387,20 @@ class Graph:
     def export(self, path: str | os.PathLike[str], *, format: str | None = None,
                type: str | Iterable[str] | None = None,
                rdf_graph: str | None = None, columns: bool = False) -> list[pathlib.Path]:
-        """Writes a file, or a directory with one file for each type, and returns the files.
+        """Writes this view to a file, or to a directory with one file for each type.
 
-        The format is that of the path's extension by default, or else "jsonl".
+        If the format cannot hold everything, there is an `ExportWarning`.
+
+        Args:
+            path: The file or directory on this machine.
+            format: A format of `braid export`. The default is that of the path's extension, or else
+                `"jsonl"`.
+            type: The types to write; all by default.
+            rdf_graph: Selects one named RDF graph, or `"default"`.
+            columns: Gives each schemaless property a column.
+
+        Returns:
+            The files that were written.
         """
         types = type if type is None or isinstance(type, str) else list(type)
         if types == []:
@@ -287,10 +416,20 @@ class Graph:
                vector: Iterable[float] | None = None, vector_property: str | None = None,
                limit: int = 10, where: Params | None = None, width: int | None = None,
                **options: Any) -> Rows:
-        """Ranks nodes by a question, a vector or both. A row has `node`, and `score` or `distance`.
+        """Ranks nodes by a text, a vector or both.
 
-        The properties are inferred unless they are named. `where` filters before the ranking.
-        A greater `width` makes a vector index slower and more accurate.
+        Args:
+            type: The node type or label.
+            text: The question or words to search for.
+            text_property, vector_property: The properties to search. They are inferred by default.
+            vector: A vector of one dimension, such as a list or a NumPy array.
+            limit: The largest number of nodes to return.
+            where: Ranks only the nodes whose properties have these values.
+            width: A greater width makes a vector index slower and more accurate.
+            **options: The other fields of the HTTP route `/search`, such as `mode` and `distance`.
+
+        Returns:
+            The best nodes first. A row has `node`, and `score` or `distance`.
         """
         if text is not None and not isinstance(text, str):
             raise errors.InvalidError("the text of a search must be a str",
@@ -305,17 +444,27 @@ class Graph:
         return Rows(self._backend.call("search", fields).value, self._schema)._warned()
 
     def schema(self) -> str:
+        """Returns the schema of this view as `.pg` text."""
         return self._schema()
 
     def propose_schema(self) -> str:
-        """A typed schema for the head of this schemaless branch."""
+        """Returns a typed schema, as `.pg` text, for the head of this schemaless branch."""
         return str(self.command("schema propose", branch=self.branch)["schema"])
 
     def apply_schema(self, schema: str | os.PathLike[str], *, allow_drop: bool = False,
                      convert: bool = False, **write: str | int | None) -> Receipt:
-        """Replaces the schema. `allow_drop` allows it to drop types or properties with data.
+        """Replaces the schema of this branch in one commit.
 
-        `convert` allows it to make a schemaless branch typed.
+        Args:
+            schema: The text of the `.pg` schema, or the path of its file.
+            allow_drop: Allows it to drop types or properties that have data.
+            convert: Allows it to make a schemaless branch typed.
+
+        Returns:
+            The receipt.
+
+        Raises:
+            ConstraintViolationError: Existing rows violate the new schema.
         """
         try:
             return _records.receipt(self._command(
@@ -328,11 +477,22 @@ class Graph:
     # Branches and history
 
     def on(self, branch: str) -> "Graph":
-        """This graph on another branch."""
+        """Returns a view of another branch. It shares the connection, and needs no `close()`.
+
+        Args:
+            branch: The name of the branch, which is not checked until the view is used.
+        """
         return Graph(self._backend, branch)
 
     def at(self, revision: str | dt.datetime) -> "Graph":
-        """A view of one commit: that of a revision such as "HEAD~2", or of a point in time."""
+        """Returns a read-only view of one commit.
+
+        Args:
+            revision: A revision such as `"HEAD~2"`, a tag or a commit id, or a point in time.
+
+        Raises:
+            NotFoundError: There is no commit at this revision.
+        """
         if not revision:
             raise errors.InvalidError("at() needs a revision or a time")
         if isinstance(revision, dt.datetime):
@@ -347,41 +507,81 @@ class Graph:
         return self._at or self.branch
 
     def branches(self) -> list[Branch]:
+        """Returns all branches of the graph."""
         return [Branch(row["branch"], row["commit"], row["version"])
                 for row in self._command("branch/list", None)["rows"]]
 
     def create_branch(self, name: str, **write: str | int | None) -> "Graph":
-        """Creates a branch at the state of this view, and returns the graph on it."""
+        """Creates a branch at the state of this view, and returns a view of it.
+
+        Args:
+            name: The name of the new branch.
+
+        Raises:
+            AlreadyExistsError: A branch has this name.
+        """
         self._command("branch/create", self._checked(write), name=name,
                       **{"from": self._revision()})
         return self.on(name)
 
     def delete_branch(self, name: str, **write: str | int | None) -> None:
+        """Deletes a branch, even if it has not been merged.
+
+        Args:
+            name: The name of the branch.
+
+        Raises:
+            NotFoundError: There is no such branch.
+        """
         self._command("branch/delete", self._write(write), name=name, yes=True)
 
     def log(self, limit: int | None = None) -> list[Commit]:
-        """The commits of this branch along first parents, newest first."""
+        """Returns the commits of this view along first parents, newest first.
+
+        Args:
+            limit: The largest number of commits; all by default.
+        """
         body = self._command("log", None, branch=self.branch, at=self._at, limit=limit or 0)
         return [_records.commit(row) for row in body["rows"]]
 
     def blame(self, type: str, id: str, *, edge: bool = False) -> list[Blame]:
-        """Who last changed each property of a node or edge, following merges to the author."""
+        """Tells who last changed each property of a node or edge, following merges to the author.
+
+        Args:
+            type: The type or label of the row.
+            id: Its id or key.
+            edge: Whether the row is an edge.
+
+        Returns:
+            One entry for each property that is not null.
+
+        Raises:
+            NotFoundError: There is no such row.
+        """
         body = self._command("blame", None, branch=self.branch, at=self._at, typed_values=True,
                              **{"edge" if edge else "node": [type, id]})
         return [_records.blame(row) for row in body["rows"]]
 
     def diff(self, before: str, after: str | None = None, *, merge_base: bool = False,
              types: Iterable[str] | None = None) -> Diff:
-        """The changes between two revisions. `after` is this view by default.
+        """Returns the changes between two revisions.
 
-        With `merge_base`, only what `after` has changed since their common ancestor.
+        Args:
+            before, after: The revisions. `after` is this view by default.
+            merge_base: Gives only what `after` has changed since their common ancestor.
+            types: Gives only the rows of these types.
         """
         return _records.diff(self._command(
             "diff", None, a=before, b=after or self._revision(), merge_base=merge_base,
             type=None if types is None else list(types), branch=self.branch, typed_values=True))
 
     def changes(self, source: "str | Graph", *, types: Iterable[str] | None = None) -> Diff:
-        """What `source` has changed since its merge base with this view."""
+        """Returns what a branch has changed since its merge base with this view.
+
+        Args:
+            source: A revision or a view.
+            types: Gives only the rows of these types.
+        """
         revision = source._revision() if isinstance(source, Graph) else source
         return self.diff(self._revision(), revision, merge_base=True, types=types)
 
@@ -390,10 +590,21 @@ class Graph:
                strategy: Literal["ours", "theirs", "manual"] | None = None,
                resolve: Callable[[Conflict], Any] | None = None, dry_run: bool = False,
                request: bool = False, **write: str | int | None) -> MergeResult:
-        """Undoes a commit, the commits of `actor` after `since`, or all that follows `to`.
+        """Undoes work with a new commit on this branch. Pass `commit`, `actor` or `to`.
 
-        Conflicts are handled as by `merge`, where OURS keeps the later work. With `request`, it
-        reverts on a new branch and opens a merge request.
+        Args:
+            commit: Undoes this commit. For a merge, it undoes the commits that the merge brought.
+            actor, since: Undoes the commits of this actor that the revision `since` does not
+                contain.
+            to: Undoes every difference from this revision.
+            strategy, resolve, dry_run: As in `Graph.merge`. "Ours" keeps the later work.
+            request: Reverts on a new branch, and opens a merge request for it.
+
+        Returns:
+            The result, whose `built_on` lists the work that may depend on the undone commits.
+
+        Raises:
+            MergeConflictsError: Later work conflicts with the revert.
         """
         named = {name: getattr(value, "id", value)
                  for name, value in {"commit": commit, "since": since, "to": to}.items()}
@@ -404,7 +615,18 @@ class Graph:
                     strategy: Literal["ours", "theirs", "manual"] | None = None,
                     resolve: Callable[[Conflict], Any] | None = None, dry_run: bool = False,
                     **write: str | int | None) -> MergeResult:
-        """Applies the changes of one commit to this branch. Conflicts are handled as by `merge`."""
+        """Applies the changes of one commit to this branch, as a new commit.
+
+        Args:
+            commit: The commit, or a revision that names it.
+            strategy, resolve, dry_run: As in `Graph.merge`.
+
+        Returns:
+            The outcome and the receipt.
+
+        Raises:
+            MergeConflictsError: The changes conflict with this branch.
+        """
         return self._replay("cherry-pick", {"commit": getattr(commit, "id", commit)}, strategy,
                             resolve, dry_run, write)
 
@@ -426,10 +648,25 @@ class Graph:
               resolve: Callable[[Conflict], Any] | None = None, delete_source: bool = False,
               dry_run: bool = False, if_source: str | None = None,
               **write: str | int | None) -> MergeResult:
-        """Merges a revision into this branch, or raises MergeConflictsError.
+        """Merges a revision into this branch. This branch is "ours", and the source is "theirs".
 
-        `resolve` returns OURS, THEIRS or a value for each conflict. With `if_source`, it raises
-        PreconditionFailedError unless the source is at that commit.
+        Args:
+            source: A revision or a view.
+            strategy: `"ours"` or `"theirs"` decides every conflict for that side. `"manual"`
+                raises, and leaves the merge pending for `Graph.resolve`; then merge again.
+            resolve: A function that returns `braid.OURS`, `braid.THEIRS` or a value for each
+                conflict. It excludes `strategy` and `dry_run`.
+            delete_source: Deletes the source branch after the merge.
+            dry_run: Returns the changes and the conflicts without writing or raising.
+            if_source: The commit at which the source must be, such as the `source_commit` of a dry
+                run.
+
+        Returns:
+            The outcome and the receipt.
+
+        Raises:
+            MergeConflictsError: Conflicts are unresolved. This branch is unchanged.
+            PreconditionFailedError: The source is not at `if_source`.
         """
         if resolve is not None:
             if strategy or dry_run:
@@ -473,29 +710,43 @@ class Graph:
             raise
 
     def conflicts(self) -> list[Conflict]:
-        """The conflicts of the merge, revert or cherry-pick that is pending on this branch."""
+        """Returns the conflicts of the merge, revert or cherry-pick pending on this branch."""
         return _records.conflicts(
             self._command("branch/conflicts", None, into=self.branch, typed_values=True))
 
     def resolve(self, conflict: Conflict | str, choice: Any, **write: str | int | None) -> None:
-        """Answers a conflict of the pending merge with OURS, THEIRS or a value."""
+        """Answers one conflict of the pending merge, revert or cherry-pick.
+
+        Args:
+            conflict: The conflict, or its id.
+            choice: `braid.OURS`, `braid.THEIRS`, or the value that the property gets.
+        """
         fields: Options = {choice.value: True} if isinstance(choice, Side) else {"value": choice}
         fields.update(conflict=getattr(conflict, "id", conflict), into=self.branch,
                       typed_values=True)
         self._backend.call("commands/branch/resolve", fields, self._write(write))
 
     def abort_merge(self, **write: str | int | None) -> None:
+        """Discards the merge, revert or cherry-pick that is pending on this branch."""
         self._command("branch/abort", self._write(write), into=self.branch)
 
     def clear_fence(self, **write: str | int | None) -> str:
-        """Removes the fence of this branch, and returns it as "EPOCH:TOKEN"."""
+        """Removes the fence of this branch, and returns it as `"EPOCH:TOKEN"`."""
         return str(self._command("fence/clear", self._write(write), branch=self.branch)["fence"])
 
     # Merge requests
 
     def open_request(self, source: "str | Graph", title: str, description: str | None = None,
                      **write: str | int | None) -> int:
-        """Proposes to merge a branch into this one, and returns the number of the request."""
+        """Opens a request to merge a branch into this one.
+
+        Args:
+            source: The branch, or a view of it.
+            title, description: What the request proposes, and why.
+
+        Returns:
+            The number of the request, for `Graph.request`.
+        """
         if isinstance(source, Graph):
             if source._at is not None:
                 raise errors.InvalidError("the source of a request is a branch, not a commit",
@@ -506,29 +757,46 @@ class Graph:
 
     def requests(self, state: Literal["open", "merged", "closed", "all"] = "open", *,
                  limit: int | None = None, before: int | None = None) -> list[RequestSummary]:
-        """The merge requests of all branches, newest first. `before` is a request's number."""
+        """Returns the merge requests of all branches, newest first.
+
+        Args:
+            state: Lists only the requests in this state.
+            limit: The largest number of requests.
+            before: Lists only the requests with a lower number.
+        """
         body = self._command("request/list", None, state=state, limit=limit, before=before)
         return [_review.summary(row) for row in body["rows"]]
 
     def request(self, number: int) -> MergeRequest:
-        """Reads a merge request. The result's methods review, merge and close it."""
+        """Reads a merge request. The methods of the result review, merge and close it.
+
+        Args:
+            number: The number of the request.
+
+        Raises:
+            NotFoundError: There is no such request.
+        """
         return _review.request(self, self._command("request/show", None, request=number))
 
     def protect(self, *, approvals: int = 1, checks: Mapping[str, str] | None = None,
                 independent: bool = False, **write: str | int | None) -> None:
-        """Lets this branch change only through merge requests. Replaces an earlier protection.
+        """Lets this branch change only through merge requests. It replaces an earlier protection.
 
-        `checks` maps names to queries, which must return no rows on the merged result. With
-        `independent`, an actor who wrote to the source cannot approve.
+        Args:
+            approvals: The number of approvals that a request needs.
+            checks: Queries by name, which must return no rows on the merged result.
+            independent: An actor who wrote to the source cannot approve.
         """
         named = [_review.check_field(name, query) for name, query in (checks or {}).items()]
         self._command("branch/protect", self._write(write), name=self.branch, approvals=approvals,
                       check=named or None, independent=independent or None)
 
     def unprotect(self, **write: str | int | None) -> None:
+        """Removes the protection of this branch."""
         self._command("branch/unprotect", self._write(write), name=self.branch)
 
     def protections(self) -> list[Protection]:
+        """Returns the protection of each protected branch."""
         return list(map(_review.protection, self._command("branch/protections", None)["rows"]))
 
     # Work queues
@@ -537,7 +805,22 @@ class Graph:
                depends_on: Iterable[str] = (), delay: float = 0, max_attempts: int = 5,
                backoff: float = 1, tenant: str = "default", key: str | None = None,
                **options: Any) -> str:
-        """Adds a work item and returns its id. Lower priorities run first; times are in seconds."""
+        """Adds a work item to a queue, and returns its id.
+
+        Args:
+            queue: The name of the queue.
+            payload: The text that the handler gets.
+            id: The id of the item; generated by default.
+            priority: Items with lower priorities run first.
+            depends_on: The ids of the items that must succeed first.
+            delay: The seconds until the item may be claimed.
+            max_attempts: The attempts after which it becomes a dead letter.
+            backoff: The longest wait after the first failed attempt, in seconds. It doubles with
+                each further failure.
+            tenant: The tenant that the item belongs to.
+            key: The idempotency key.
+            **options: The other options of `braid work submit`.
+        """
         return str(self._command(
             "work/submit", self._write({"key": key}), queue=queue, payload=payload, id=id,
             priority=priority, depends_on=list(depends_on), delay=f"{milliseconds(delay)}ms",
@@ -547,9 +830,23 @@ class Graph:
     def work(self, queue: str, handler: Callable[[WorkItem], object], *, drain: bool = False,
              stop: threading.Event | None = None, on_branch: bool = False, lease: float = 30,
              tenant: str = "default", **options: Any) -> WorkReport:
-        """Calls the handler for each item until `stop` is set or, with `drain`, all are final.
+        """Claims work items one at a time, and calls a handler for each while renewing its lease.
 
-        The other options are `max_tenant_in_flight`, `resource_class` and `fairness_group`.
+        An item succeeds if the handler returns, and fails if it raises `PermanentFailure`. After
+        another exception, the item is retried.
+
+        Args:
+            queue, tenant: Where to claim items.
+            handler: A function that is not `async`.
+            drain: Ends the loop when every item is final.
+            stop: Ends the loop when it is set.
+            on_branch: Gives each attempt a new branch, which is merged if the item succeeds.
+            lease: The length of a lease in seconds.
+            **options: `max_tenant_in_flight`, `resource_class` and `fairness_group`, as in
+                `braid work run`.
+
+        Returns:
+            The counts of the attempts.
         """
         self._write({})
         fields = given(queue=queue, drain=drain, on_branch=on_branch, branch=self.branch,

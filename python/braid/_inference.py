@@ -22,7 +22,11 @@ _OPTIONS = ("memory", "schemaless", "skip_bad_rows")
 
 
 class InferredSchema(str):
-    """The .pg text of a schema. `plan` says how the data would be loaded."""
+    """The text of a `.pg` schema, from `braid.infer_schema`.
+
+    Attributes:
+        plan: How the data would be loaded.
+    """
 
     plan: Plan
 
@@ -57,7 +61,16 @@ def _propose(fields: Options, sources: list[Source]) -> Options:
 
 
 def infer_schema(data: Any, type: str | None = None, **options: Any) -> InferredSchema:
-    """Proposes a schema for anything that `Graph.load` takes. Each guess is a LoadWarning."""
+    """Proposes a schema for data, without creating a graph. Each guess is a `LoadWarning`.
+
+    Args:
+        data, type: As in `Graph.load`.
+        **options: The options that `Graph.load` has for an input, and `memory`, `schemaless` and
+            `skip_bad_rows`.
+
+    Returns:
+        The text of the `.pg` schema, with the plan of the load.
+    """
     settings, fields = split_options(given(type=type, **options), _OPTIONS)
     with Inputs(infers=True) as inputs:
         inputs.add(data, settings)

@@ -28,7 +28,12 @@ _SAMPLE_ROWS = 1024
 
 
 class Input:
-    """Data with options of its own, which override those of the load."""
+    """One input of a load, with options of its own that override those of the load.
+
+    Args:
+        data, type: As in `Graph.load`.
+        **options: The options that `Graph.load` has for an input, such as `id_column`.
+    """
 
     def __init__(self, data: Any, type: str | None = None, **options: Any) -> None:
         self.data, self.options = data, given(type=type, **options)

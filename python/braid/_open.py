@@ -67,7 +67,19 @@ def _storage(path: str, schema: str | None, options: Options, wait: float | None
 def open(location: str | os.PathLike[str], *, read_only: bool = False, wait: float | None = None,
          actor: str | None = None, token: str | None = None,
          ca_file: str | os.PathLike[str] | None = None) -> Graph:
-    """Opens a directory, an s3:// or postgresql:// URL, or a server's http(s):// URL."""
+    """Opens an existing graph. It never creates one.
+
+    Args:
+        location, read_only, wait, actor, token, ca_file: As in `braid.connect`. A server's URL may
+            omit `/graphs/NAME` if the server has one graph.
+
+    Returns:
+        The graph on the branch `main`.
+
+    Raises:
+        NotFoundError: There is no graph at the location.
+        LockedError: Another process still holds the write lock after `wait`.
+    """
     path = os.fsdecode(location)
     server = _server(path, token, ca_file, actor, wait)
     if server is None:
@@ -93,10 +105,23 @@ def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None
          exist_ok: bool = False, wait: float | None = None, actor: str | None = None,
          token: str | None = None, ca_file: str | os.PathLike[str] | None = None,
          infer: Any = None, **options: Any) -> Graph:
-    """Creates a graph from .pg text or a .pg file. Without a schema, the graph is schemaless.
+    """Creates a graph with a schema, from data, or without a schema.
 
-    `infer` is anything that `Graph.load` takes, with the options of `infer_schema`. The graph gets
-    its schema and its rows, and `Graph.receipt` has the plan.
+    Args:
+        location, wait, actor, token, ca_file: As in `braid.connect`.
+        schema: The text of a `.pg` schema, or the path of its file. Without it and without `infer`,
+            the graph is schemaless.
+        exist_ok: Accepts an existing graph that has the same schema.
+        infer: Anything that `Graph.load` takes. The graph gets the inferred schema and the rows,
+            and its `receipt` has the plan. It excludes `schema` and `exist_ok`.
+        **options: With `infer`, the options of `braid.infer_schema`.
+
+    Returns:
+        The new graph on the branch `main`.
+
+    Raises:
+        AlreadyExistsError: The location has a graph.
+        ParseError: The schema has a syntax error.
     """
     path = os.fsdecode(location)
     if infer is not None:
@@ -122,7 +147,30 @@ def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None
 def connect(location: str | os.PathLike[str] = ":memory:", *, read_only: bool = False,
             wait: float | None = None, actor: str | None = None, token: str | None = None,
             ca_file: str | os.PathLike[str] | None = None) -> Graph:
-    """Opens a graph, or creates a schemaless one. With `read_only` or a server, it only opens."""
+    """Opens a graph, or creates a schemaless one if there is none.
+
+    With `read_only` or the URL of a server, it only opens. Processes that call it at the same time
+    get the same graph.
+
+    Args:
+        location: A directory, an `s3://` or `postgresql://` URL, or a server's URL such as
+            `https://HOST/graphs/NAME`. `":memory:"` is a new graph that disappears when it is
+            closed.
+        read_only: Takes no write lock, and follows the writer. It does not apply to a server.
+        wait: The seconds to wait for another writer or a busy server; 10 by default. If it is
+            stated, the graph is not reached through another program that has it open.
+        actor: The name that commits record; the user's name by default. With a server, the token
+            determines it.
+        token: A bearer token or JWT for a server; `BRAID_TOKEN` by default.
+        ca_file: The certificate authority of a server; `BRAID_CA_FILE` by default.
+
+    Returns:
+        The graph on the branch `main`.
+
+    Raises:
+        LockedError: Another process still holds the write lock after `wait`.
+        UnauthenticatedError: The server refuses the token.
+    """
     path = os.path.expanduser(os.fsdecode(location))
     if not path:
         raise InvalidError("the location is empty", remedy='pass a path, a URL or ":memory:"')

@@ -19,7 +19,7 @@ Plan, Step = _rows.Plan, _rows.Step
 
 
 class Side(enum.Enum):
-    """OURS is the target of a merge, and THEIRS its source."""
+    """A side of a merge. `braid.OURS` is the target, and `braid.THEIRS` is the source."""
 
     OURS = "ours"
     THEIRS = "theirs"
@@ -30,6 +30,14 @@ OURS, THEIRS = Side.OURS, Side.THEIRS
 
 @dataclass(frozen=True)
 class Branch:
+    """A branch, from `Graph.branches`.
+
+    Attributes:
+        name: Its name.
+        commit: The id of its head, or None if it has no commit.
+        version: Its version, as `if_version` takes it.
+    """
+
     name: str
     commit: str | None
     version: int
@@ -37,6 +45,18 @@ class Branch:
 
 @dataclass(frozen=True)
 class Commit:
+    """A commit, from `Graph.log`.
+
+    Attributes:
+        id: Its id, which is also a revision.
+        parents: The ids of its parents. A merge has two.
+        version, branch: The version that it made, and the branch on which it was made.
+        actor: Who made it, or None if the name was erased.
+        purpose: The reason that the write gave, or None.
+        committed: When it was committed.
+        changes: The numbers of changed rows, by type.
+    """
+
     id: str
     parents: list[str]
     version: int
@@ -49,7 +69,16 @@ class Commit:
 
 @dataclass(frozen=True)
 class Blame:
-    """The commit that set a property. Unless `complete`, the value may be older than `commit`."""
+    """The commit that set one property, from `Graph.blame`.
+
+    Attributes:
+        property, value: The property and its value.
+        commit, actor, time, purpose: The commit that set the value. `actor` is None if the name was
+            erased.
+        merged_by, merge_commit: The actor and the id of the merge that brought the value into this
+            branch, or None.
+        complete: False if history has expired, so that the value may be older than `commit`.
+    """
 
     property: str
     value: Any
@@ -66,7 +95,11 @@ class Blame:
 
 
 class Diff(list[Change]):
-    """The changed rows. `schema` lists the changes to the schema."""
+    """A list of `Change`, from `Graph.diff` or `Graph.changes`.
+
+    Attributes:
+        schema: The changes to the schema.
+    """
 
     schema: list[Json]
     _other_updates: dict[tuple[str, str], list[tuple[str, Any, Any]]]
@@ -94,58 +127,76 @@ class Diff(list[Change]):
             b'{"columns":%b,"rows":[%b]}' % (to_json(columns, False), b",".join(cells))))
 
     def df(self) -> Any:
-        """A pandas.DataFrame of the changes. A property `p` gives `before.p` and `after.p`."""
+        """Returns a `pandas.DataFrame`. A property `p` has the columns `before.p` and `after.p`."""
         return self._rows().to_pandas()
 
     def pl(self) -> Any:
-        """A polars.DataFrame with the columns of `df`."""
+        """Returns a `polars.DataFrame` with the columns of `Diff.df`."""
         return self._rows().to_polars()
 
     def arrow(self) -> Any:
-        """A pyarrow.Table with the columns of `df`."""
+        """Returns a `pyarrow.Table` with the columns of `Diff.df`."""
         return self._rows().to_arrow()
 
 
 @dataclass(frozen=True)
 class BuiltOn:
-    """The work that ran on a version with the undone commits, and so may depend on them."""
+    """The work that ran on a version with the undone commits, and so may depend on them.
+
+    Attributes:
+        actors: The actors of that work.
+        commits: The ids of its newest 100 commits.
+        commit_count: The number of all its commits.
+        branches: The open branches that contain the undone work.
+    """
 
     actors: list[str]
     commits: list[str]
-    """The newest 100."""
     commit_count: int
     branches: list[str]
 
 
 @dataclass(frozen=True)
 class MergeResult:
-    """`outcome` is "merged", "fast_forward", "already_up_to_date" or, in a dry run, "conflicts"."""
+    """The result of a merge, revert or cherry-pick.
+
+    Attributes:
+        outcome: `"merged"`, `"fast_forward"`, `"already_up_to_date"` or, in a dry run,
+            `"conflicts"`.
+        receipt: The receipt. It has the counts also in a dry run without open conflicts.
+        conflicts: The conflicts that were resolved, and in a dry run also the open ones.
+        source_commit: The commit that was merged. Pass that of a dry run as `if_source`.
+        combined: The properties that a merge rule combined.
+        equal_updates: The numbers without a merge rule that both sides set to one value. If one is
+            a counter, it has lost increments.
+        duplicates: In a dry run, the `count` and the first `pairs` of rows that may be one entity.
+        changes: The numbers of changed rows, by type.
+        warnings: The texts that were also issued as `QueryWarning`.
+        unlisted_conflicts: The number of resolved conflicts that were too many to list.
+        complete: For a revert, False if it could only invert the commit's change. A retry has None.
+        built_on: For a revert, the work that may depend on the undone commits.
+        request, branch: The number of the merge request that a revert opened, and that request's
+            source.
+    """
 
     outcome: str
     receipt: Receipt
     conflicts: list[Conflict]
     source_commit: str | None = None
-    """The commit that was merged. Pass that of a dry run as `if_source`."""
     combined: list[Json] = field(default_factory=list, repr=False)
-    """The properties that a merge rule combined."""
     equal_updates: list[Json] = field(default_factory=list, repr=False)
-    """Numbers without a rule that both sides set to one value. A counter has lost increments."""
     duplicates: Json | None = field(default=None, repr=False)
-    """Of a dry run: the `count` and the first `pairs` of rows that may be one entity."""
     changes: list[Json] = field(default_factory=list, repr=False)
-    """The totals by type. `receipt` has their sums, also in a dry run without open conflicts."""
     warnings: list[str] = field(default_factory=list, repr=False)
     unlisted_conflicts: int = field(default=0, repr=False)
-    """The conflicts that a strategy resolved, and that were too many to list."""
     complete: bool | None = field(default=None, repr=False)
-    """Of a revert: False if it could only invert the commit's change. A retry has None."""
     built_on: BuiltOn | None = field(default=None, repr=False)
     request: int | None = field(default=None, repr=False)
-    """The number of the merge request that a revert opened, and in `branch` its source."""
     branch: str | None = field(default=None, repr=False)
 
     @property
     def commit(self) -> str | None:
+        """The `commit` of the receipt."""
         return self.receipt.commit
 
 

@@ -18,7 +18,13 @@ T = TypeVar("T")
 
 @dataclass(frozen=True)
 class Protection:
-    """`checks` maps a name to its query, which is empty for a caller under row rules."""
+    """The protection of a branch, from `Graph.protections`.
+
+    Attributes:
+        branch: The name of the branch.
+        approvals, checks, independent: As in `Graph.protect`. The query of a check is empty for a
+            caller under row rules.
+    """
 
     branch: str
     approvals: int
@@ -28,7 +34,14 @@ class Protection:
 
 @dataclass(frozen=True)
 class Review:
-    """An actor's last verdict, "approve" or "reject". It `counts` until it has lapsed."""
+    """An actor's last verdict on a merge request.
+
+    Attributes:
+        actor, time: Who gave it, and when.
+        verdict: `"approve"` or `"reject"`.
+        commit: The commit that was reviewed.
+        counts: True until the verdict has lapsed.
+    """
 
     actor: str
     time: dt.datetime
@@ -39,7 +52,17 @@ class Review:
 
 @dataclass(frozen=True)
 class Comment:
-    """`kind` is "comment" or a verdict. `row` has `id`, and `type` or `edge`."""
+    """A comment on a merge request.
+
+    Attributes:
+        id: Its id, for `MergeRequest.delete_comment`.
+        actor, time: Who wrote it, and when.
+        commit: The commit that it refers to, or None.
+        kind: `"comment"`, or the verdict that it came with.
+        text: Its text.
+        row: The node or edge that it is about, with `id`, and `type` or `edge`; or None.
+        deleted: Whether its text was deleted.
+    """
 
     id: int
     actor: str
@@ -53,7 +76,16 @@ class Comment:
 
 @dataclass(frozen=True)
 class CheckResult:
-    """`rows` has the first rows that the query returned. `error` is set if it did not finish."""
+    """The result of one check of a protected branch.
+
+    Attributes:
+        name: The name of the check.
+        passed: Whether its query finished and returned no rows.
+        rows: The first rows that the query returned.
+        has_more_rows: Whether it returned more than those.
+        warnings: The warnings of the query.
+        error: Why the query did not finish, or None.
+    """
 
     name: str
     passed: bool
@@ -65,7 +97,13 @@ class CheckResult:
 
 @dataclass(frozen=True)
 class Blocker:
-    """`reason` is stable, such as "approvals", "checks" or "conflicts"."""
+    """One reason why a merge request cannot be merged now.
+
+    Attributes:
+        reason: A stable name, such as `"approvals"`, `"checks"` or `"conflicts"`.
+        message: A description for people.
+        remedy: What to do about it.
+    """
 
     reason: str
     message: str
@@ -74,7 +112,18 @@ class Blocker:
 
 @dataclass(frozen=True)
 class Readiness:
-    """True if `commit` could be merged now. `conflicts` has the first 1,000."""
+    """The result of `MergeRequest.check`. As a condition, it has the value of `ready`.
+
+    Attributes:
+        ready: Whether `commit` could be merged now.
+        commit: The head of the source that was checked.
+        blockers: The reasons why it cannot be merged.
+        checks: The result of each check of the target.
+        conflicts: The first 1,000 conflicts.
+        conflict_count: The number of all conflicts.
+        changes, schema: What the merge would change in the target's rows and in its schema.
+        combined, equal_updates, duplicates, warnings: As in `MergeResult`.
+    """
 
     ready: bool
     commit: str | None
@@ -83,10 +132,8 @@ class Readiness:
     conflicts: list[Conflict]
     conflict_count: int
     changes: list[Json]
-    """With `schema`, what the merge would change on the target."""
     schema: list[Json]
     combined: list[Json] = field(default_factory=list, repr=False)
-    """This and the remaining members are as in MergeResult."""
     equal_updates: list[Json] = field(default_factory=list, repr=False)
     duplicates: Json | None = field(default=None, repr=False)
     warnings: list[str] = field(default_factory=list, repr=False)
@@ -97,7 +144,22 @@ class Readiness:
 
 @dataclass(frozen=True)
 class RequestSummary:
-    """`state` is "open", "merged" or "closed". `commit` is the head of the source."""
+    """A merge request as `Graph.requests` lists it.
+
+    Attributes:
+        number: Its number, for `Graph.request`.
+        state: `"open"`, `"merged"` or `"closed"`.
+        title: Its title.
+        author, opened: Who opened it, and when.
+        source, target: The branch to merge, and the branch to merge it into.
+        approvals, rejections: The numbers of verdicts that count.
+        approvals_required: The number of approvals that the target needs.
+        commit: The head of the source.
+        size: The number of changed rows. Only a list of open requests has this and the next three.
+        conflicts: The number of conflicts.
+        checks: The state of the target's checks.
+        ready: Whether it could be merged now.
+    """
 
     number: int
     state: str
@@ -111,7 +173,6 @@ class RequestSummary:
     opened: dt.datetime
     commit: str | None
     size: int | None = field(default=None, kw_only=True, repr=False)
-    """The number of changed rows. Only a list of open requests has this and the next three."""
     conflicts: int | None = field(default=None, kw_only=True, repr=False)
     checks: str | None = field(default=None, kw_only=True, repr=False)
     ready: bool | None = field(default=None, kw_only=True, repr=False)
@@ -119,10 +180,26 @@ class RequestSummary:
 
 @dataclass(frozen=True)
 class MergeRequest(RequestSummary):
-    """A request as `Graph.request` read it. It does not change afterwards.
+    """A merge request as `Graph.request` read it. The object does not change afterwards.
 
-    A verdict or a merge applies to `commit`, and raises PreconditionFailedError if the source has
-    moved. `changes` has the totals by type, and `dropped` the data that the new schema loses.
+    A verdict or a merge applies to `commit`, and raises `PreconditionFailedError` if the source has
+    moved since.
+
+    Attributes:
+        base: The merge base of the source and the target.
+        merge_commit: The commit that merged it, or None.
+        ended, ended_by: When it was merged or closed, and by whom; or None.
+        description: Its description.
+        reviews: The last verdict of each reviewer.
+        comments: Its comments.
+        changes_available: Whether its changes could still be read.
+        changes: The numbers of changed rows, by type.
+        schema: The changes to the schema.
+        dropped: The data that the new schema loses.
+        commits: The commits of the source that it would merge.
+        has_more_commits: Whether there are more than those.
+        properties: For each property, how many updated rows have it `added`, `changed` or
+            `cleared`.
     """
 
     base: str | None
@@ -140,7 +217,6 @@ class MergeRequest(RequestSummary):
     has_more_commits: bool = field(repr=False)
     _graph: View = field(repr=False, compare=False)
     properties: list[Json] = field(default_factory=list, repr=False)
-    """For each property, how many updated rows have it `added`, `changed` or `cleared`."""
 
     def _head(self) -> str:
         if self.commit is None:
@@ -155,7 +231,14 @@ class MergeRequest(RequestSummary):
                                     request=self.number, **fields)
 
     def check(self, *, fence: str | None = None) -> Readiness:
-        """Plans the merge of the source's present head, and runs the target's checks."""
+        """Plans the merge of the source's present head, and runs the target's checks.
+
+        Args:
+            fence: The fencing token that the merge would have.
+
+        Returns:
+            Whether the request could be merged, and what blocks it.
+        """
         body = self._graph._command("request/check", None, request=self.number, fence=fence,
                                     typed_values=True)
         return _record(
@@ -168,30 +251,75 @@ class MergeRequest(RequestSummary):
 
     def comment(self, text: str, *, node: tuple[str, str] | None = None,
                 edge: tuple[str, str] | None = None, **write: str | int | None) -> int:
-        """Returns the comment's id. `node` or `edge` is the type and id of its subject."""
+        """Adds a comment, and returns its id.
+
+        Args:
+            text: The comment.
+            node, edge: The type and the id of the row that it is about.
+        """
         return int(self._write("comment", write, text=text, node=node, edge=edge)["comment"])
 
     def delete_comment(self, id: int, **write: str | int | None) -> None:
-        """Deletes the text of a comment, or with 0 the description."""
+        """Deletes the text of a comment.
+
+        Args:
+            id: The id of the comment, or 0 for the request's description.
+        """
         self._write("delete-comment", write, comment=id)
 
     def approve(self, text: str | None = None, **write: str | int | None) -> None:
+        """Approves `commit`.
+
+        Args:
+            text: A comment on the approval.
+        """
         self._write("approve", write, commit=self._head(), base=self.base, text=text)
 
     def reject(self, text: str | None = None, **write: str | int | None) -> None:
+        """Rejects `commit`.
+
+        Args:
+            text: A comment on the rejection.
+        """
         self._write("reject", write, commit=self._head(), text=text)
 
     def withdraw(self, text: str | None = None, **write: str | int | None) -> None:
-        """Takes back the caller's approval or rejection."""
+        """Takes back the caller's approval or rejection.
+
+        Args:
+            text: A comment on the withdrawal.
+        """
         self._write("withdraw", write, commit=self._head(), text=text)
 
     def merge(self, *, delete_source: bool = False, **write: str | int | None) -> MergeResult:
-        """Runs the checks and merges, or raises PreconditionFailedError or MergeConflictsError."""
+        """Runs the target's checks, and merges `commit` into the target.
+
+        Args:
+            delete_source: Deletes the source branch after the merge.
+
+        Returns:
+            The outcome and the receipt.
+
+        Raises:
+            PreconditionFailedError: The request is not ready, or its source has moved.
+            MergeConflictsError: The source conflicts with the target.
+        """
         return self._merge("merge", write, commit=self._head(), delete_branch=delete_source)
 
     def update(self, *, strategy: Literal["ours", "theirs"] | None = None,
                **write: str | int | None) -> MergeResult:
-        """Merges the target into the source, which is "ours". Only conflicts end the approvals."""
+        """Merges the target into the source. Only conflicts end the approvals.
+
+        Args:
+            strategy: Decides every conflict. `"ours"` keeps the values of the source, and
+                `"theirs"` those of the target.
+
+        Returns:
+            The outcome and the receipt.
+
+        Raises:
+            MergeConflictsError: There are conflicts, and no strategy.
+        """
         return self._merge("update", write, commit=self.commit, strategy=strategy)
 
     def _merge(self, step: str, write: Options, **fields: Any) -> MergeResult:

@@ -44,6 +44,7 @@ class Row(tuple[Any, ...]):
         raise AttributeError(f"there is no column {name!r} among {', '.join(self._fields)}")
 
     def keys(self) -> tuple[str, ...]:
+        """Returns the names of the columns."""
         return self._fields
 
     def _asdict(self) -> dict[str, Any]:
@@ -117,9 +118,11 @@ class _UnavailableTable:
 
 
 class Rows(Sequence[Row]):
-    """An immutable sequence of rows. They become Python objects as they are read.
+    """The result of a statement: an immutable sequence of `Row`, which outlives its graph.
 
-    Only the `fetch` methods have a position. All others see every row.
+    Values become Python objects as they are read. The `fetch` methods continue after the last
+    fetched row, and all other methods see every row. A conversion raises `MissingDependencyError`
+    if its package is not installed.
     """
 
     __slots__ = ("_fetched", "_receipt", "_schema", "_table")
@@ -147,7 +150,7 @@ class Rows(Sequence[Row]):
 
     @property
     def receipt(self) -> "Receipt | None":
-        """Of a write by `Graph.execute`. None after a read, and inside a transaction."""
+        """The receipt of a write by `Graph.execute`; None after a read or in a transaction."""
         return self._receipt
 
     @property
@@ -157,6 +160,7 @@ class Rows(Sequence[Row]):
 
     @property
     def columns(self) -> tuple[str, ...]:
+        """The names of the columns."""
         return self._table.names()
 
     def __len__(self) -> int:
@@ -184,33 +188,48 @@ class Rows(Sequence[Row]):
         return table.rows(index % size, index % size + 1, _row_class(table.names()))[0]
 
     def fetchone(self) -> tuple[Any, ...] | None:
-        """The next row as a plain tuple, or None after the last."""
+        """Returns the next row as a plain tuple, or None after the last."""
         return next(iter(self.fetchmany()), None)
 
     def fetchmany(self, size: int = 1) -> list[tuple[Any, ...]]:
+        """Returns the next rows as plain tuples. The list is empty after the last row.
+
+        Args:
+            size: The largest number of rows.
+        """
         if operator.index(size) < 0:
             raise InvalidError("size must not be negative")
         begin, self._fetched = self._fetched, min(self._fetched + size, len(self))
         return self._table.rows(begin, self._fetched, tuple)
 
     def fetchall(self) -> list[tuple[Any, ...]]:
-        """The rows that have not been fetched."""
+        """Returns the rows that have not been fetched, as plain tuples."""
         return self.fetchmany(len(self))
 
     def first(self) -> Row | None:
+        """Returns the first row, or None if there is no row."""
         return self[0] if self else None
 
     def scalar(self) -> Any:
-        """The first value of the first row, or None if there is no row."""
+        """Returns the first value of the first row, or None if there is no row."""
         rows: list[tuple[Any, ...]] = self._table.rows(0, 1, tuple)
         return rows[0][0] if rows else None
 
     def column(self, name: str | int = 0) -> list[Any]:
+        """Returns the values of one column.
+
+        Args:
+            name: The name or the index of the column.
+
+        Raises:
+            KeyError: No column has this name.
+        """
         columns = self.columns
         return self._table.column(
             _position(columns, name) if isinstance(name, str) else range(len(columns))[name])
 
     def to_dicts(self) -> list[dict[str, Any]]:
+        """Returns one dictionary for each row, from the names of the columns to their values."""
         columns = self.columns
         return [dict(zip(columns, row, strict=True)) for row in self]
 
@@ -218,34 +237,55 @@ class Rows(Sequence[Row]):
         return self._table.stream(range(len(self.columns)))
 
     def to_arrow(self) -> Any:
-        """A pyarrow.Table. Nodes, edges, paths and maps are JSON text."""
+        """Returns a `pyarrow.Table`. Nodes, edges, paths and maps are JSON text."""
         return _frames.to_arrow(self._table, range(len(self.columns)))
 
     def to_polars(self) -> Any:
-        """A polars.DataFrame with the types of `to_arrow`."""
+        """Returns a `polars.DataFrame` with the types of `Rows.to_arrow`."""
         return _frames.to_polars(self._table)
 
     def to_pandas(self) -> Any:
-        """A pandas.DataFrame. Values other than scalars are Python objects."""
+        """Returns a `pandas.DataFrame`. Values other than scalars are Python objects."""
         return _frames.to_pandas(self._table)
 
     def _expanded(self, expand: bool) -> "Rows":
         return Rows(self._table.expanded()) if expand else self
 
     def df(self, *, expand: bool = True) -> Any:
-        """As `to_pandas`, but a column `n` of elements becomes `n.@id`, `n.name` and so on."""
+        """Returns a `pandas.DataFrame`, with nodes and edges spread over columns.
+
+        Args:
+            expand: A column `n` of nodes or edges becomes `n.@id`, `n.name` and so on. Without it,
+                the result is that of `Rows.to_pandas`.
+        """
         return self._expanded(expand).to_pandas()
 
     def pl(self, *, expand: bool = True) -> Any:
-        """As `to_polars`, with the columns of `df`."""
+        """Returns a `polars.DataFrame`, with nodes and edges spread over columns.
+
+        Args:
+            expand: As in `Rows.df`.
+        """
         return self._expanded(expand).to_polars()
 
     def arrow(self, *, expand: bool = True) -> Any:
-        """As `to_arrow`, with the columns of `df`."""
+        """Returns a `pyarrow.Table`, with nodes and edges spread over columns.
+
+        Args:
+            expand: As in `Rows.df`.
+        """
         return self._expanded(expand).to_arrow()
 
     def to_networkx(self, source: str | None = None, target: str | None = None) -> Any:
-        """A MultiDiGraph of the returned elements, or with an edge per row between two columns."""
+        """Returns a `networkx.MultiDiGraph` of the result's nodes, edges and paths.
+
+        Args:
+            source, target: Two columns. With them, each row becomes an edge between their values,
+                and the other columns become its attributes.
+
+        Raises:
+            InvalidError: The rows hold no nodes, edges or paths, and no columns are named.
+        """
         if source is None and target is None:
             return _network.from_elements(self, self._schema)
         if source is None or target is None or len({source, target} & set(self.columns)) != 2:
@@ -253,7 +293,7 @@ class Rows(Sequence[Row]):
         return _network.from_columns(self.to_dicts(), source, target)
 
     def show(self) -> None:
-        """Prints the first rows."""
+        """Prints the first ten rows and the number of all rows."""
         print(self)
 
     def _repr_html_(self) -> str:
@@ -286,7 +326,15 @@ NO_ROWS = Rows(parse_rows(b"{}"))
 
 @dataclass(frozen=True)
 class Step:
-    """One reading of an input in an inferred load."""
+    """One reading of an input in an inferred load.
+
+    Attributes:
+        file: The name of the input.
+        role: What it gives: `"nodes"`, `"edges"`, `"nodes_and_edges"` or `"foreign_key"`.
+        types: The node or edge types that it fills.
+        rows: The number of its rows.
+        summary: The step as a line of text.
+    """
 
     file: str
     role: str
@@ -296,7 +344,7 @@ class Step:
 
 
 class Plan(tuple[Step, ...]):
-    """Prints as one line for each step."""
+    """How an inferred load reads its inputs: a tuple of `Step`, which prints one on each line."""
 
     def __repr__(self) -> str:
         return "\n".join(step.summary for step in self) or "Plan()"
@@ -304,7 +352,25 @@ class Plan(tuple[Step, ...]):
 
 @dataclass(frozen=True)
 class Receipt:
-    """`commit` is None if nothing changed. A replay has the first `rows`, or `rows_unavailable`."""
+    """What a write committed.
+
+    Attributes:
+        commit: The id of the commit, or None if nothing changed.
+        version: The version of the branch after the write.
+        key: The idempotency key.
+        replayed: Whether this is the stored receipt of an earlier request with the same key.
+        nodes_inserted, nodes_updated, nodes_deleted: The numbers of changed nodes.
+        edges_inserted, edges_updated, edges_deleted: The numbers of changed edges, including those
+            deleted with a node.
+        rows: What the statement returned. A replay has the rows of the first request.
+        results: One result for each domain operation.
+        plan: For an inferred load, how it read the inputs.
+        bad_rows: The rows that a load skipped. Each has its `text`, its `error`, and details such
+            as `file` and `line`.
+        outcome, conflicts, changes: For a refresh, as in `MergeResult`.
+        request, branch: For a refresh of a protected branch, the merge request that it opened, and
+            that request's source.
+    """
 
     commit: str | None = None
     version: int = 0
@@ -318,11 +384,9 @@ class Receipt:
     edges_deleted: int = 0
     rows: Rows = field(default=NO_ROWS, repr=False, compare=False)
     results: list[Json] = field(default_factory=list, repr=False)
-    """One for each domain operation."""
     # The receipt of a load overrides these.
     plan: ClassVar[Plan] = Plan()
     bad_rows: ClassVar[tuple[Json, ...]] = ()
-    """The skipped rows. Each has its `text`, its `error`, and details such as `file` and `line`."""
     # The receipt of a refresh overrides these, which are as in MergeResult.
     outcome: ClassVar[str | None] = None
     conflicts: ClassVar[tuple[Conflict, ...]] = ()
@@ -332,7 +396,7 @@ class Receipt:
 
     @property
     def rows_unavailable(self) -> bool:
-        """As `Rows.unavailable`."""
+        """Whether this is a replay that lacks its `rows`."""
         return self.rows.unavailable
 
     def _summary(self) -> str:

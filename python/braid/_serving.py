@@ -49,16 +49,21 @@ _processes_of_parent: list[object] = []
 
 
 class Server:
-    """From `braid.serve`. A `with` block closes it."""
+    """A running server, from `braid.serve`. A `with` block closes it.
+
+    Attributes:
+        bolt_url: The address for Neo4j's drivers. The database `neo4j` is the branch `main`, and
+            `neo4j/NAME` is another branch.
+        url: The address of the HTTP API and of MCP, which take a password of `Server.auth` as a
+            bearer token.
+        path: The graph's directory.
+        graph: The graph with the rights of its owner, to create branches, review and merge.
+    """
 
     bolt_url: str
-    """For Neo4j's drivers. The database "neo4j" is the branch main, and "neo4j/NAME" another."""
     url: str
-    """Of the HTTP API and of MCP, which take a token of `auth` as a bearer token."""
     path: str
-    """The graph's directory."""
     graph: Graph
-    """The graph with the rights of its owner, to create branches, review and merge."""
 
     def __init__(self, service: _Service) -> None:
         self._service = service
@@ -67,7 +72,18 @@ class Server:
         service.handles.add(self)
 
     def auth(self, actor: str) -> tuple[str, str]:
-        """The user and the password of an agent, whose commits then have this name."""
+        """Makes credentials for an agent. They are valid until the server ends.
+
+        Args:
+            actor: The name that the agent's commits record, in 1 to 512 bytes.
+
+        Returns:
+            The user and the password.
+
+        Raises:
+            ClosedError: This handle is closed.
+            UnavailableError: The server has ended.
+        """
         if not isinstance(actor, str):
             raise TypeError(f"the actor must be a str, not {type(actor).__name__}")
         if (not actor.strip() or re.search("[\0-\x1f\x7f\ud800-\udfff]", actor)
@@ -85,7 +101,7 @@ class Server:
         return actor, service.tokens[actor]
 
     def close(self) -> None:
-        """Closes `graph`. The last handle in the process that started the server stops it."""
+        """Closes `graph`. The last handle in the process that started the server also stops it."""
         self.graph.close()
         self._release()
 
@@ -134,11 +150,23 @@ def _join_or_start(path: str, wait: float, temporary: TemporaryFolder | None) ->
 
 def serve(location: str | os.PathLike[str] | None = None, *, actor: str | None = None,
           wait: float = WAIT_SECONDS) -> Server:
-    """Serves a graph directory over Bolt and HTTP on loopback, until `close` or this process ends.
+    """Serves a graph directory over Bolt and HTTP on loopback, at most until this process ends.
 
-    It creates a schemaless graph if there is none, and a temporary one without a location. If an
-    earlier call in any process serves the graph, it returns that server. `actor` is that of
-    `Server.graph`, and `wait` the seconds to wait for the graph's lock.
+    If an earlier call in any process of this user serves the graph, it returns that server.
+
+    Args:
+        location: The directory, in which it creates a schemaless graph if there is none. Without a
+            location, the graph is temporary.
+        actor: The actor of the server's `graph`.
+        wait: The seconds to wait for the graph's lock.
+
+    Returns:
+        The running server.
+
+    Raises:
+        LockedError: Another program keeps the graph open, or a call or transaction of this process
+            has not ended after `wait`.
+        UnsupportedError: The location is a URL.
     """
     wait = milliseconds(wait) / 1000
     path = ":memory:" if location is None else os.path.expanduser(os.fsdecode(location))

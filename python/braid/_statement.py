@@ -17,7 +17,7 @@ def limits(timeout: float | None, max_memory: int | None) -> Options:
 
 
 class Statement:
-    """A statement of `Graph.prepare`. Each run sees the current head of its branch."""
+    """A compiled statement, from `Graph.prepare`. Each run sees the current head of its branch."""
 
     def __init__(self, graph: View, text: str, lang: Language | None, name: str | None) -> None:
         self._graph, self._text = graph, text
@@ -38,7 +38,7 @@ class Statement:
     def execute(self, params: Arguments | None = None, *, parameters: Arguments | None = None,
                 all: bool = False, timeout: float | None = None, max_memory: int | None = None,
                 cancel: Cancellation | None = None, **write: str | int | None) -> Rows:
-        """As `Graph.execute`."""
+        """Runs the statement as `Graph.execute` does, and returns its rows."""
         values = named(params, parameters)
         if write:
             self._graph._checked(write)
@@ -56,7 +56,7 @@ class Statement:
 
     def query(self, params: Params | None = None, *, timeout: float | None = None,
               max_memory: int | None = None, cancel: Cancellation | None = None) -> Rows:
-        """As `Graph.query`."""
+        """Runs the statement as `Graph.query` does, and returns its rows."""
         options = self._options
         if timeout is not None or max_memory is not None:
             options = options | limits(timeout, max_memory)
@@ -70,7 +70,7 @@ class Statement:
     def mutate(self, params: Params | None = None, *, all: bool = False,
                timeout: float | None = None, max_memory: int | None = None,
                cancel: Cancellation | None = None, **write: str | int | None) -> Receipt:
-        """As `Graph.mutate`."""
+        """Runs the statement as `Graph.mutate` does, and returns its receipt."""
         return self._mutate(params, all, timeout, max_memory, cancel, write)
 
     def _mutate(self, params: Params | None, all: bool, timeout: float | None,

@@ -114,9 +114,13 @@ class _OnServer:
 
 
 class Transaction:
-    """Reads its own writes. A `with` block commits it, or rolls it back on an exception.
+    """A serializable transaction, from `Graph.transaction`. It reads its own writes.
 
-    `is_replay` is true if its key has already committed. Its writes are then not executed.
+    A `with` block commits it, or rolls it back on an exception.
+
+    Attributes:
+        is_replay: Whether its idempotency key has already committed. Its writes are then not
+            executed.
     """
 
     def __init__(self, owner: Backend, schema: Callable[[], str], options: Options,
@@ -134,7 +138,14 @@ class Transaction:
 
     def execute(self, text: str, params: Arguments | None = None, *,
                 parameters: Arguments | None = None) -> Rows:
-        """Runs a read, a write or a script. A statement that fails stages nothing."""
+        """Runs a read, a write or a script. A statement that fails stages nothing.
+
+        Args:
+            text: The statement or script, in the language of the transaction.
+
+        Returns:
+            The rows of the last statement.
+        """
         values = named(params, parameters)
         try:
             may_be_script = self._has_scripts and isinstance(text, str) and ";" in text
@@ -159,25 +170,45 @@ class Transaction:
 
     def load(self, data: Any, type: str | None = None, *, infer: bool | None = None,
              **options: Any) -> Receipt:
-        """Stages what `Graph.load` would commit. The receipt has the counts, but no commit."""
+        """Stages what `Graph.load` would commit.
+
+        Args:
+            data, type, infer, **options: As in `Graph.load`, without the options of `**write`.
+
+        Returns:
+            A receipt with the counts, but without a commit.
+        """
         return _loading.load(self._steps.run_command, self._schema, data, infer,
                              dict(type=type, **options), is_staged=True)
 
     def stage(self, op: str, **arguments: Any) -> None:
-        """Adds a domain operation, such as `stage("kv.put", key="a", value="b")`."""
+        """Adds a domain operation, such as `stage("kv.put", key="a", value="b")`.
+
+        Args:
+            op: The name of the operation.
+            **arguments: Its members.
+        """
         self._steps.stage(domain_operation({"op": op, **arguments}))
 
     def commit(self) -> Receipt:
-        """May be called again after an UnavailableError."""
+        """Commits all staged writes as one commit, and returns the receipt.
+
+        Raises:
+            ReadSetChangedError: A concurrent commit changed what the transaction read. Run the
+                whole transaction again.
+            UnavailableError: The commit may succeed if this method is called again.
+        """
         self._receipt = _records.receipt(self._steps.commit())
         self._release()
         return self._receipt
 
     def rollback(self) -> None:
+        """Discards the staged writes. It does nothing if the transaction has ended."""
         self._release()
 
     @property
     def receipt(self) -> Receipt:
+        """The receipt of the commit. Before the commit, reading it raises `InvalidError`."""
         if self._receipt is None:
             raise InvalidError("the transaction has not committed")
         return self._receipt

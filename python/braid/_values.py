@@ -31,7 +31,13 @@ _UNIT_NANOSECONDS = {"h": 3600 * 10**9, "m": 60 * 10**9, "s": 10**9, "ms": 10**6
 
 @dataclass(frozen=True, slots=True)
 class Node:
-    """In a typed graph, `id` is unique among the nodes of one type."""
+    """A node in a result. `node["name"]` reads a property, and `"name" in node` tests for one.
+
+    Attributes:
+        id: Its id. In a typed graph, it is unique among the nodes of one type.
+        labels: Its labels. In a typed graph, that is its type.
+        properties: Its properties by name.
+    """
 
     id: str
     labels: tuple[str, ...]
@@ -49,7 +55,13 @@ class Node:
 
 @dataclass(frozen=True, slots=True)
 class Edge:
-    """`source` and `target` are node ids."""
+    """An edge in a result. `edge["name"]` reads a property, and `"name" in edge` tests for one.
+
+    Attributes:
+        id, type: Its id and its type.
+        source, target: The ids of its endpoints.
+        properties: Its properties by name.
+    """
 
     id: str
     type: str
@@ -69,7 +81,12 @@ class Edge:
 
 @dataclass(frozen=True, slots=True)
 class Path:
-    """`edges[i]` joins `nodes[i]` and `nodes[i + 1]`, in either direction."""
+    """A path in a result.
+
+    Attributes:
+        nodes: Its nodes in order.
+        edges: Its edges. `edges[i]` joins `nodes[i]` and `nodes[i + 1]`, in either direction.
+    """
 
     nodes: tuple[Node, ...]
     edges: tuple[Edge, ...]
@@ -79,7 +96,13 @@ class Path:
 
 @dataclass(frozen=True, slots=True)
 class Temporal:
-    """A value that the datetime module cannot hold, such as `Temporal("duration", "P1M")`."""
+    """A value that the module `datetime` cannot hold, such as `Temporal("duration", "P1M")`.
+
+    Attributes:
+        kind: `"date"`, `"localtime"`, `"time"`, `"localdatetime"`, `"datetime"` or `"duration"`.
+            Another kind raises `TypeCheckError`.
+        text: The value in ISO 8601.
+    """
 
     kind: str
     text: str
@@ -94,7 +117,13 @@ class Temporal:
 
 @dataclass(frozen=True, slots=True)
 class Point:
-    """`srid` is 7203 or 9157 (Cartesian), or 4326 or 4979 (WGS 84, where `x` is the longitude)."""
+    """A point in two or three dimensions.
+
+    Attributes:
+        srid: 7203 or 9157 for Cartesian coordinates, and 4326 or 4979 for WGS 84.
+        x, y: The coordinates. In WGS 84, `x` is the longitude.
+        z: The third coordinate, or None.
+    """
 
     srid: int
     x: float

@@ -21,12 +21,18 @@ _IDLE_SECONDS_MIN, _IDLE_SECONDS_MAX = 0.05, 1.0
 
 
 class PermanentFailure(Exception):
-    """A handler raises this to fail its item without a retry."""
+    """The exception with which a handler of `Graph.work` fails its item without a retry."""
 
 
 @dataclass
 class WorkReport:
-    """Counts attempts. `failed` includes dead letters; `retried`, deferrals and lost leases."""
+    """The counts of the attempts that one call of `Graph.work` made.
+
+    Attributes:
+        succeeded: The attempts that made their item succeed.
+        failed: The attempts that made their item fail or become a dead letter.
+        retried: The attempts that will be repeated, including deferrals and lost leases.
+    """
 
     succeeded: int = 0
     failed: int = 0

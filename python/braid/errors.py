@@ -9,7 +9,15 @@ from ._wording import in_python, plain
 
 
 class Error(Exception):
-    """`code` and the names in `details` are stable. `response` is the whole error as JSON."""
+    """The base class of the errors that Braid reports.
+
+    Attributes:
+        code: The error code, which is stable.
+        message: A description for people, which may change.
+        details: Further facts under stable names. `remedy` says what to do.
+        line, column: The position in the statement or schema, from 1; or None.
+        response: The whole error, in the JSON form of the HTTP API.
+    """
 
     code = "internal"
     _option = ""
@@ -105,7 +113,11 @@ class KeyConflictError(ConflictError):
 
 
 class MergeConflictsError(ConflictError):
-    """The merge has unresolved conflicts, and the target is unchanged."""
+    """The merge has unresolved conflicts, and the target is unchanged.
+
+    Attributes:
+        conflicts: The unresolved conflicts.
+    """
 
     code = "merge_conflicts"
     conflicts: tuple[Conflict, ...] = ()

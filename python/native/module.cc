@@ -326,8 +326,8 @@ PYBIND11_MODULE(_braid, scope) {
   scope.attr("version") = braid_version();
   py::class_<Cancellation>(scope, "Cancellation", "Cancels the calls that were given it.")
       .def(py::init<>())
-      .def("cancel", &Cancellation::cancel)
-      .def_property_readonly("cancelled", &Cancellation::is_cancelled);
+      .def("cancel", &Cancellation::cancel, "Cancels those calls, and all later ones.")
+      .def_property_readonly("cancelled", &Cancellation::is_cancelled, "Whether it is cancelled.");
   bind_table(scope);
   bind_inputs(scope);
   bind_connection(scope);
