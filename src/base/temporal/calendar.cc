@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/quoting.h"
+
 namespace braid::temporal {
 namespace {
 
@@ -110,11 +112,6 @@ Error out_of_range(std::string message) {
                {{"class", "ArgumentError"}, {"reason", "NumberOutOfRange"}});
 }
 
-std::string excerpt(std::string_view text) {
-  constexpr std::size_t kShownMax = 80;
-  std::string out = "'";
-  for (const char c : text.substr(0, kShownMax)) out += c >= ' ' && c <= '~' ? c : '?';
-  return out + (text.size() > kShownMax ? "...'" : "'");
-}
+std::string excerpt(std::string_view text) { return '\'' + base::excerpt(text) + '\''; }
 
 }  // namespace braid::temporal

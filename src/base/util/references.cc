@@ -2,9 +2,11 @@
 #include "base/util/references.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "base/util/error_reason.h"
+#include "base/util/quoting.h"
 
 namespace braid::base {
 namespace {
@@ -15,6 +17,11 @@ std::string flag_of(std::string name) {
   if (name == "idempotency_key") return "--key";
   std::ranges::replace(name, '_', '-');
   return "--" + name.substr(name.find('.') + 1);
+}
+
+std::string value_in_shell(const std::string& value) {
+  const std::optional<std::string_view> text = quoted_text(value);
+  return text ? shell_literal(*text) : value;
 }
 
 struct MarkedReader {
@@ -42,7 +49,8 @@ struct MarkedReader {
     } else {
       out.name = head.substr(0, head.find(' '));
       out.value = head.substr(std::min(head.size(), out.name.size() + 1));
-      out.text = out.name == "=" ? out.value : flag_of(out.name) + head.substr(out.name.size());
+      if (out.name != "=") out.text = flag_of(out.name) + head.substr(out.name.size(), 1);
+      out.text += value_in_shell(out.value);
     }
     for (; bracket == '<' && may_have_fields; bracket = next(out.text))
       out.text += out.fields.emplace_back(reference(false)).text;

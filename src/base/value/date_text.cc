@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/util/assert.h"
+#include "base/util/quoting.h"
 #include "base/value/value_text.h"
 
 namespace braid::columnar {
@@ -173,7 +174,7 @@ std::optional<std::int64_t> scan_zone_ms(Scanner& scanner) {
 Error invalid_value(std::string_view text, std::string message, std::string expected) {
   return Error(ErrorCode::type_error, std::move(message))
       .with("expected", std::move(expected))
-      .with("actual", std::string(text.substr(0, 80)));
+      .with("actual", base::excerpt(text));
 }
 
 Error malformed(std::string_view text, std::string_view type, std::string expected) {

@@ -10,6 +10,7 @@
 #include <simdjson.h>
 
 #include "base/util/assert.h"
+#include "base/util/quoting.h"
 #include "base/value/document.h"
 
 namespace braid::columnar {
@@ -271,7 +272,7 @@ Status check_value(const PropertyType& type, const Value& value) {
       BRAID_TRY(check_scalar(type, value));
       const auto& text = get<std::string>(value);
       if (!std::binary_search(type.enum_values.begin(), type.enum_values.end(), text)) {
-        return mismatch(type, "\"" + text.substr(0, 80) + "\"");
+        return mismatch(type, "\"" + base::excerpt(text) + "\"");
       }
       return Unit{};
     }

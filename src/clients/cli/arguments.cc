@@ -13,6 +13,7 @@
 #include "base/env/env.h"
 #include "base/util/ascii.h"
 #include "base/util/assert.h"
+#include "base/util/quoting.h"
 #include "braid/storage.h"
 #include "clients/cli/file_lists.h"
 #include "clients/cli/groups.h"
@@ -192,9 +193,8 @@ std::string parser_message(const CLI::App& program, const CLI::Error& error) {
     return fmt::format("too many arguments: {}", fmt::join(extra, " "));
   }
   if (!is(CLI::ExitCodes::RequiredError) || !message.starts_with("--")) return message;
-  if (extra.front().find(' ') != std::string::npos) extra.front() = "'" + extra.front() + "'";
   return fmt::format("{}; did you mean {} {}?", message, message.substr(0, message.find(' ')),
-                     extra.front());
+                     base::shell_word(extra.front()));
 }
 
 /// Copies the named options into `arguments` and returns the positional words.

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 #include "formats/json/json.h"
 
@@ -111,11 +112,14 @@ Value span_of(const Error& error, bool has_length) {
 }
 
 std::string valid_utf8(std::string text) {
-  for (std::size_t at = 0;
-       (at += base::utf8_end(std::string_view(text).substr(at))) < text.size();) {
-    text[at] = '?';
+  if (base::utf8_end(text) == text.size()) return text;
+  std::string out;
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::size_t end = base::utf8_end(rest);
+    out.append(rest.substr(0, end)).append(base::printable(rest.substr(end, 1)));
+    rest.remove_prefix(end < rest.size() ? end + 1 : end);
   }
-  return text;
+  return out;
 }
 
 }  // namespace braid::api

@@ -25,7 +25,7 @@ Error with_effects_of(const Error& cause, Error shown);
 std::uint64_t detail_number(const Error& error, std::string_view name, std::uint64_t fallback = 0);
 /// Null without a span.
 Value span_of(const Error& error, bool has_length);
-/// Replaces each byte that is not UTF-8 by `?`.
+/// Writes each byte that is not UTF-8 as an escape, such as \xff.
 std::string valid_utf8(std::string text);
 
 }  // namespace braid::api

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/quoting.h"
 #include "base/util/references.h"
 #include "base/util/similar_name.h"
 #include "engine/api/header_values.h"
@@ -75,7 +76,7 @@ Status check_members(const std::vector<Field>& declared, const Value::Object& me
 }  // namespace
 
 Error field_error(const std::string& name, std::string_view problem) {
-  const std::string shown = name.substr(0, 200);
+  const std::string shown = base::excerpt(name, 200);
   return Error(ErrorCode::bad_request, fmt::format("the field \"{}\" {}", shown, problem))
       .with("field", shown);
 }

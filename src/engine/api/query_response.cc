@@ -7,6 +7,7 @@
 
 #include "base/budget/budget.h"
 #include "base/util/coding.h"
+#include "base/util/quoting.h"
 #include "base/value/value_text.h"
 #include "braid/query_warnings.h"
 #include "engine/admin/result_files.h"
@@ -28,11 +29,7 @@ constexpr std::size_t kJsonPieceBytes = std::size_t{256} << 10U;
 /// Of a response with warnings. Proxies refuse large headers.
 constexpr std::size_t kHeadersMax = 8;
 
-std::string header_text(std::string_view warning) {
-  std::string text(warning.substr(0, 400));
-  std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~'; }, '?');
-  return text;
-}
+std::string header_text(std::string_view warning) { return base::printable_ascii(warning, 400); }
 
 Result<QueryOptions> query_options(const Call& call, const StatementText& statement) {
   QueryOptions options;

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/quoting.h"
 #include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
@@ -285,18 +286,7 @@ Result<FoundRow> best_past_version(const history::Store& store, const manifest::
 }
 
 /// A text of the user or the graph, cut so that a message fits into an HTTP header.
-std::string shortened_name(std::string_view text) {
-  constexpr std::size_t kBytesMax = 60;
-  const std::size_t size = base::utf8_end(text.substr(0, kBytesMax));
-  return std::string(text.substr(0, size)) + (size < text.size() ? "..." : "");
-}
-
-/// In single quotes, as a shell reads it.
-std::string quoted_id(std::string_view id) {
-  std::string text = "'";
-  for (const char c : id) text += c == '\'' ? std::string_view("'\\''") : std::string_view(&c, 1);
-  return text + '\'';
-}
+std::string shortened_name(std::string_view text) { return base::excerpt(text, 60); }
 
 }  // namespace
 
@@ -378,8 +368,9 @@ Error ambiguous_name(const RowName& name, std::span<const FoundRow> rows) {
   std::vector<std::string> choices;
   for (const FoundRow& row : rows.first(std::min(rows.size(), kAmbiguousRowsListed))) {
     ids.emplace_back(row.id);
-    choices.push_back(fmt::format("{} {} {} for the {} with this {}", field, quoted_id(kAnyLabel),
-                                  quoted_id(row.id), row.labels.empty() ? "row" : row.labels,
+    choices.push_back(fmt::format("{} {} {} for the {} with this {}", field,
+                                  base::shell_literal(kAnyLabel), base::shell_literal(row.id),
+                                  row.labels.empty() ? "row" : row.labels,
                                   row.id == name.id ? "id" : "key"));
   }
   std::string list;

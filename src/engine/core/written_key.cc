@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 #include "base/value/json_text.h"
 #include "base/value/value_text.h"
@@ -241,7 +242,7 @@ Result<std::set<TableRow>> NamedType::rows_of(std::string_view text) const {
   }
   if (!rows.empty()) return rows;
   const auto& [schema, type] = versions_.front();
-  const std::string shown(text.substr(0, base::utf8_end(text)));
+  const std::string shown = base::printable(text);
   return Error(ErrorCode::type_error,
                fmt::format("\"{}\" is not a key of {}: {}", shown, type->name,
                            read_written_key(*schema, *type, text, widened_).error().message()))

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -67,9 +68,24 @@ std::string check_decimal_mark(std::string_view text) {
   return text == "." || text == "," ? "" : R"(specify "." or ",")";
 }
 
+using NamePair = std::pair<std::string, std::string>;
+
+/// Splits COLUMN=NAME at the last '='. In a JSON array of the two, NAME can have a '=' too.
+std::optional<NamePair> name_pair_of(std::string_view text) {
+  if (const Result<Value> array = json::parse(text); array && array->is<Value::List>()) {
+    const Value::List& names = *array->as<Value::List>();
+    if (names.size() == 2 && names[0].is<std::string>() && names[1].is<std::string>() &&
+        !names[1].as<std::string>()->empty())
+      return NamePair(*names[0].as<std::string>(), *names[1].as<std::string>());
+  }
+  const std::size_t equals = text.rfind('=');
+  if (equals == std::string_view::npos || equals + 1 == text.size()) return std::nullopt;
+  return NamePair(text.substr(0, equals), text.substr(equals + 1));
+}
+
 std::string check_rename(std::string_view text) {
-  const bool is_valid = text.find('=') != std::string_view::npos && text.back() != '=';
-  return is_valid ? "" : fmt::format("\"{}\" does not have the form COLUMN=PROPERTY", text);
+  return name_pair_of(text) ? ""
+                            : fmt::format("\"{}\" does not have the form COLUMN=PROPERTY", text);
 }
 
 std::string check_reference(std::string_view text) {
@@ -141,8 +157,8 @@ constexpr InputSetting kInputSettings[] = {
       .check = check_reference,
       .repeats = true},
      [](InputOptions& in, const std::string& text) {
-       const std::size_t equals = text.rfind('=');
-       in.references.emplace_back(text.substr(0, equals), text.substr(equals + 1));
+       if (const auto names = name_pair_of(text))
+         in.references.emplace_back(names->first, names->second);
      }},
     {{.name = "id_column", .placeholder = "COLUMN", .help = "The column that identifies a row"},
      [](InputOptions& in, const std::string& text) { in.id_column = text; }},
@@ -159,8 +175,8 @@ constexpr InputSetting kInputSettings[] = {
       .check = check_rename,
       .repeats = true},
      [](InputOptions& in, const std::string& text) {
-       const std::size_t equals = text.rfind('=');
-       in.rename.emplace_back(text.substr(0, equals), text.substr(equals + 1));
+       if (const auto names = name_pair_of(text))
+         in.rename.emplace_back(names->first, names->second);
      }},
     {{.name = "skip_column",
       .placeholder = "COLUMN",

@@ -41,7 +41,7 @@ Error with_parameter_hint(const Error& error, const Arguments& arguments) {
     return error;
   }
   if (arguments.parameters.contains(*parameter)) return error;
-  const std::string json = fmt::format("{{\"{}\": …}}", *parameter);
+  const std::string json = fmt::format("{{{}: …}}", json::to_text(*parameter));
   return error.with("remedy", arguments.statement ? fmt::format("first enter .params {}", json)
                                                   : fmt::format("add <params '{}'>"_refs, json));
 }

@@ -11,6 +11,7 @@
 #include "base/env/memory_file_system.h"
 #include "base/util/ascii.h"
 #include "base/util/error_reason.h"
+#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
 #include "engine/api/command_request.h"
@@ -64,7 +65,8 @@ void spell_in_cypher(const base::Reference& found, std::string& out) {
   } else if (found.name == "query_file") {
     out.erase(std::min(out.rfind(" or "), out.size()));
   } else {
-    out += fmt::format("`{}`{}{}", found.name, found.value.empty() ? "" : " ", found.value);
+    out += fmt::format("`{}`{}{}", found.name, found.value.empty() ? "" : " ",
+                       base::value_literal(found.value, '\''));
   }
 }
 

@@ -10,6 +10,7 @@
 
 #include "base/util/assert.h"
 #include "base/util/line_ends.h"
+#include "base/util/quoting.h"
 #include "formats/input/row_elements.h"
 
 namespace braid::load {
@@ -41,23 +42,10 @@ std::size_t utf8_end(std::string_view text) {
   return at;
 }
 
-/// At most kShownMax characters of `text`, none of which a terminal or JSON would mind.
+/// The beginning of `text`, up to the end of its line.
 std::string shown(std::string_view text) {
-  std::size_t at = 0;
-  std::size_t last = 0;
-  std::size_t count = 0;
-  while (at < text.size()) {
-    const std::size_t size = std::min(character_size(text[at]), text.size() - at);
-    const bool control = static_cast<unsigned char>(text[at]) < 0x20 || text[at] == 0x7F;
-    if (control || !simdjson::validate_utf8(text.data() + at, size)) {
-      if (at == 0) return fmt::format("byte 0x{:02X}", static_cast<unsigned char>(text[0]));
-      return std::string(text.substr(0, at));
-    }
-    if (++count > kShownMax) return std::string(text.substr(0, last)) + "…";
-    last = at;
-    at += size;
-  }
-  return std::string(text);
+  const std::size_t end = base::find_line_end(text);
+  return base::excerpt(text.substr(0, std::max<std::size_t>(end, 1)), kShownMax);
 }
 
 /// Where the next record begins within the one at the front of the text, or the text ends on a
@@ -380,7 +368,7 @@ Error JsonlReader::fault_error(std::string_view text, const RecordFault& fault) 
   Error error(fault.code, fault.message);
   if (!options_.file.empty()) error = error.with("file", options_.file);
   error = error.with("line", place.line).with("byte", place.byte);
-  if (!fault.field.empty()) error = error.with("field", shown(fault.field));
+  if (!fault.field.empty()) error = error.with("field", base::excerpt(fault.field));
   if (fault.at < text.size()) error = error.with("value", shown(value));
   error = error.with("expected", fault.expected);
   if (!fault.remedy.empty()) error = error.with("remedy", fault.remedy);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "base/value/value_text.h"
 #include "formats/input/written_time.h"
 
@@ -28,7 +29,7 @@ bool is_plausible_ms(std::int64_t ms) {
 
 std::string how_time_was_read(std::string_view text, const Value& time) {
   const auto* const date = time.as<Date>();
-  return std::string(text.substr(0, 80)) + " was read as " +
+  return base::excerpt(text) + " was read as " +
          (date != nullptr ? columnar::to_text(*date) : columnar::to_text(*time.as<DateTime>()));
 }
 

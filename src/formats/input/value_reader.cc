@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "base/value/base64.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
@@ -278,7 +279,7 @@ void warn_if_rounded(std::string_view text, bool is_fractional, double number,
   if ((is_fractional && digits <= kPrintedDigitsMax) || !tabular::loses_digits(text, number))
     return;
   context.warn("float_precision", [&] {
-    std::string message = std::string(text.substr(0, 80)) + " was rounded to ";
+    std::string message = base::excerpt(text) + " was rounded to ";
     columnar::append_json(message, Value(number));
     return message + "; to keep all digits, store it as an integer or a String";
   });

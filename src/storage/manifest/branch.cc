@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "base/util/coding.h"
+#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 
 namespace braid::manifest {
@@ -43,7 +44,7 @@ Status check_branch_name(std::string_view name) {
   const auto refuse = [&](std::string message) {
     return Error(ErrorCode::bad_request, std::move(message))
         .with("field", "branch")
-        .with("value", std::string(name.substr(0, base::utf8_end(name.substr(0, 80)))));
+        .with("value", base::excerpt(name));
   };
   if (name.empty()) return refuse("a branch needs a name");
   if (name.size() > kBranchNameBytesMax) {

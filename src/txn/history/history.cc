@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/util/quoting.h"
 #include "base/value/convert.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/evolution.h"
@@ -301,7 +302,7 @@ Result<CommitId> commit_id_of(const Store& store, const manifest::Root& root,
   return Error(ErrorCode::bad_request,
                "this names no commit; give an id from the log, a unique prefix of one, a tag or a "
                "branch")
-      .with("value", std::string(text.substr(0, 80)));
+      .with("value", base::excerpt(text));
 }
 
 std::optional<std::string> signer_of(const Store& store, std::string_view principal) {

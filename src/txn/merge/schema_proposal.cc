@@ -12,6 +12,7 @@
 
 #include "base/env/random.h"
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/printer.h"
 #include "storage/schema/schema.h"
@@ -161,12 +162,8 @@ class SchemaProposer {
   }
 
  private:
-  /// Names come from the data, so only printable ASCII is certain to stay inside a comment.
-  void note(const std::string& text) {
-    notes_ += "// ";
-    for (const char c : text) notes_ += c >= ' ' && c <= '~' ? c : '?';
-    notes_ += '\n';
-  }
+  /// Names come from the data, and a line end in one would end the comment.
+  void note(const std::string& text) { notes_ += "// " + base::printable(text) + '\n'; }
 
   Result<PropertySurvey*> property_of(TypeSurvey& type, const std::string& name) {
     constexpr std::size_t kPropertyBytes = 2048;

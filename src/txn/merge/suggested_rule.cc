@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/merge_rules.h"
 
@@ -147,10 +148,6 @@ bool may_have_rule(const MergedTable& table, const std::string& property) {
          (type.is_schemaless || std::ranges::any_of(table.cells(), is_its_own));
 }
 
-std::string name_in_cypher(const std::string& name) {
-  return base::is_identifier(name) ? name : base::in_backticks(name);
-}
-
 }  // namespace
 
 std::string suggest_rule(const MergedTable& table, const Sides<MaybeRow>& rows,
@@ -173,11 +170,11 @@ std::string suggest_rule(const MergedTable& table, const Sides<MaybeRow>& rows,
   if (!may_have_rule(table, conflict.property) ||
       !rules_of(type, conflict.property, labels).empty())
     return {};
-  const std::string label = labels.empty() ? "" : ":" + name_in_cypher(labels.front());
+  const std::string label = labels.empty() ? "" : ":" + base::cypher_name(labels.front());
   return fmt::format(
       "CREATE CONSTRAINT FOR {}.{} MERGES BY {}",
       conflict.is_edge ? "()-[r" + label + "]-() REQUIRE r" : "(n" + label + ") REQUIRE n",
-      name_in_cypher(conflict.property), base::upper_case(schema::word_of(*rule)));
+      base::cypher_name(conflict.property), base::upper_case(schema::word_of(*rule)));
 }
 
 }  // namespace braid::merge

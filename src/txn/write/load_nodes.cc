@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/row_mapper.h"
@@ -206,7 +207,7 @@ Status check_implied_labels(const LoadRows& rows, const table::Image& image,
                   fmt::format(
                       "all labels share one set of ids; give this table an ID space, as in <rename "
                       "'id=id:ID({})'>, or add a :LABEL column if these are the same nodes"_refs,
-                      label)));
+                      base::is_identifier(label) ? label : "NAME")));
   });
 }
 

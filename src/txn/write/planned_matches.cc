@@ -17,6 +17,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/ascii.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/written_time.h"
 #include "txn/write/planned_rows.h"
 #include "txn/write/refresh_load.h"
@@ -405,8 +406,8 @@ class RowMatcher {
                    "the table lacks a column by which a row finds its stored version")
           .with("file", type.file)
           .with("column", *missing)
-          .with("remedy",
-                fmt::format("pass <rename '{}={}'>, or use <mode append>"_refs, name, *missing));
+          .with("remedy", fmt::format("pass {}, or use <mode append>"_refs,
+                                      tabular::rename_hint(name, *missing)));
     }
     return Unit{};
   }

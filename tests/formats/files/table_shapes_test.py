@@ -160,7 +160,7 @@ class Shapes(FileCase):
         for document, path in [({"data": rows, "next": None}, "data"), ({"data": rows}, "data"),
                                ({"a": ['\\"],' * 60_000], "r": {"n": 1, "b": rows}}, "r.b")]:
             files = {"T.json": json.dumps(document, indent=1)}
-            self.assertIn("--json-rows " + path, self.infer(files))
+            self.assertIn(f"--json-rows '{path}'", self.infer(files))
             self.infer(files, "--json-rows " + path)
             self.assertEqual(self.data("T"), rows)
         self.refused("bad_request", "load --data T.json --json-rows other")

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
+#include "base/util/quoting.h"
 #include "clients/cli/reject_files.h"
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/remote/upload.h"
@@ -108,8 +109,8 @@ class RemoteCommand {
             .with("cause", cause.message());
     if (!arguments_.has(ops::kKey)) return error.with("remedy", "repeat the command");
     return error.with("key", arguments_.text(ops::kKey))
-        .with("remedy",
-              fmt::format("repeat the command with --key {}", arguments_.text(ops::kKey)));
+        .with("remedy", fmt::format("repeat the command with --key {}",
+                                    base::shell_word(arguments_.text(ops::kKey))));
   }
 
   std::string body_digest() {

@@ -5,8 +5,7 @@
 #include <cstdint>
 #include <iterator>
 
-#include <fmt/format.h>
-
+#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 
 namespace braid::ops {
@@ -51,11 +50,6 @@ constexpr Range kWithoutWidth[] = {
     {0x2060, 0x2064}, {0x20D0, 0x20F0}, {0x302A, 0x302D},   {0x3099, 0x309A},  {0xFE00, 0xFE0F},
     {0xFE20, 0xFE2F}, {0xFEFF, 0xFEFF}, {0x1F3FB, 0x1F3FF}, {0xE0100, 0xE01EF}};
 
-// Controls, soft direction marks, line and paragraph separators, embeddings, overrides, isolates.
-constexpr Range kUnprintable[] = {{0x0000, 0x001F}, {0x007F, 0x009F},  {0x061C, 0x061C},
-                                  {0x200E, 0x200F}, {0x2028, 0x202E},  {0x2066, 0x2069},
-                                  {0xFFF9, 0xFFFB}, {0xE0000, 0xE007F}};
-
 template <std::size_t N>
 bool is_in(const Range (&ranges)[N], char32_t value) {
   const auto* const after =
@@ -64,38 +58,9 @@ bool is_in(const Range (&ranges)[N], char32_t value) {
   return after != std::begin(ranges) && value <= std::prev(after)->last;
 }
 
-std::string escaped(char32_t value) {
-  switch (value) {
-    case U'\n': return "\\n";
-    case U'\r': return "\\r";
-    case U'\t': return "\\t";
-    default: break;
-  }
-  const auto number = static_cast<std::uint32_t>(value);
-  return number > 0xFFFF ? fmt::format("\\U{:08x}", number) : fmt::format("\\u{:04x}", number);
-}
-
 }  // namespace
 
-std::string printable(std::string_view text) {
-  std::string out;
-  out.reserve(text.size());
-  while (!text.empty()) {
-    const base::CodePoint point = base::decode_utf8(text);
-    if (point.size == 0) {
-      out += fmt::format("\\x{:02x}", static_cast<std::uint8_t>(text.front()));
-      text.remove_prefix(1);
-      continue;
-    }
-    if (is_in(kUnprintable, point.value)) {
-      out += escaped(point.value);  // (K2)
-    } else {
-      out += text.substr(0, point.size);
-    }
-    text.remove_prefix(point.size);
-  }
-  return out;
-}
+std::string printable(std::string_view text) { return base::printable(text); }  // (K2)
 
 std::string well_formed(std::string_view text) {
   std::string out;

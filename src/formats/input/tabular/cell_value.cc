@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 #include "base/value/convert.h"
 #include "base/value/document_text.h"
@@ -325,7 +326,7 @@ class CellConverter {
     }
     context_.warn("decimal_mark", [&] {
       return std::string("numbers were read with a decimal ") + (with_point ? "point" : "comma") +
-             ", which makes this one " + number.substr(0, 40) + "; " + kDecimalMarkRemedy;
+             ", which makes this one " + base::excerpt(number, 40) + "; " + kDecimalMarkRemedy;
     });
     return std::nullopt;
   }

@@ -10,6 +10,7 @@
 #include "base/value/value_text.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/written_amount.h"
 #include "formats/input/tabular/written_number.h"
@@ -208,9 +209,9 @@ void ValueTally::warn_of_text(const std::string& column, load::Warnings& warning
   warnings.add({.kind = "stored_as_text",
                 .message = fmt::format(
                     "the file stores {0} such as \"{1}\" as text; they stay text unless the schema "
-                    "or an option such as <rename '{2}={2}:{3}'> gives another type"_refs,
-                    spells_dates_ ? "dates" : "numbers", text_.text, excerpt_of(column),
-                    spells_dates_ ? "date" : "double"),
+                    "or an option such as {2} gives another type",
+                    spells_dates_ ? "dates" : "numbers", text_.text,
+                    retype_hint(column, column, spells_dates_ ? "date" : "double")),
                 .line = text_.line,
                 .column = column});
 }

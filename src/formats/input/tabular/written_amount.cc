@@ -10,6 +10,7 @@
 #include <utf8proc.h>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/written_number.h"
 
@@ -226,7 +227,7 @@ void check_percent_sign(std::string_view text, const load::ValueContext& context
     return fmt::format(
         "{} has no percent sign, unlike other values, so it was not divided by 100; write all "
         "values alike",
-        text.substr(0, 40));
+        base::excerpt(text, 40));
   });
 }
 

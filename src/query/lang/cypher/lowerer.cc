@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/quoting.h"
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/id_guards.h"
 #include "query/lang/cypher/inference.h"
@@ -109,7 +110,8 @@ const Variable* Lowerer::find_variable(std::string_view name, const Scope& scope
 
 Typed Lowerer::undefined(std::string_view name, const Scope& scope, SourceSpan span) {
   if (error_) return {};
-  const std::string similar = base::did_you_mean(name, scope.visible_names(), std::identity{});
+  const std::string similar =
+      base::did_you_mean(name, scope.visible_names(), std::identity{}, base::cypher_name);
   check(semantic_error("UndefinedVariable", "the variable " + cited(name) + " is not defined", span)
             .with("remedy",
                   similar.empty()

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/quoting.h"
 #include "query/lang/cypher/declaration_text.h"
 #include "query/lang/cypher/parser.h"
 #include "query/lang/cypher/schema_command.h"
@@ -217,8 +218,10 @@ class SchemaCommandParser {
       parts.push_back(tokens_.expect_name("a property"));
     } while (tokens_.take_if("."));
     if (variable_.empty() ? parts.size() != 1 : parts.size() != 2 || parts.front() != variable_) {
+      const std::string owner = variable_.empty() ? "" : base::cypher_name(variable_) + '.';
+      const std::string written = owner + base::cypher_name(parts.back());
       reject("write the property as " +
-                 cited(variable_ + (variable_.empty() ? "" : ".") + parts.back()),
+                 (written.find('`') == std::string::npos ? cited(written) : written),
              tokens_.since(start));
     }
     return parts.back();

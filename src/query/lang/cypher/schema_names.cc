@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/util/quoting.h"
 #include "base/util/references.h"
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/errors.h"
@@ -72,7 +73,7 @@ StaticType type_of(const schema::Property& property) {
 
 Error unknown_name(std::string_view reason, const std::string& message, std::string_view name,
                    const NameSet& known, SourceSpan span) {
-  const std::string similar = base::did_you_mean(name, known, std::identity{});
+  const std::string similar = base::did_you_mean(name, known, std::identity{}, base::cypher_name);
   return datum::fault("SemanticError", reason, message + cited(name))
       .with("remedy",
             similar.empty() ? "check the name, or add it with <@schema apply>"_refs : similar)

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/quoting.h"
 #include "engine/api/call.h"
 #include "engine/api/fields.h"
 #include "engine/operations/common_fields.h"
@@ -67,7 +68,9 @@ void append_reference(const base::Reference& found, const Vocabulary& words, std
       out += fmt::format(" and its `{}`", field.name);
     const bool is_placeholder =
         words.row != nullptr && words.row->named(found.name).placeholder == found.value;
-    if (!found.value.empty() && !is_placeholder) out += " " + found.value;
+    const bool is_json = found.name == "params" || found.name == "value";
+    if (!found.value.empty() && !is_placeholder)
+      out += " " + (is_json ? found.value : base::value_literal(found.value, '"'));
   }
 }
 

@@ -15,6 +15,7 @@
 #include "base/env/system_error.h"
 #include "base/util/ascii.h"
 #include "base/util/percent.h"
+#include "base/util/quoting.h"
 #include "storage/remote/store/location.h"
 
 namespace braid::store {
@@ -146,7 +147,7 @@ Error interactive_profile(std::string_view name) {
       .with("remedy", fmt::format("unset AWS_WEB_IDENTITY_TOKEN_FILE, and use another profile with "
                                   "credential_process = aws configure "
                                   "export-credentials --profile {} --format process",
-                                  name));
+                                  base::shell_word(name)));
 }
 
 /// Nothing if the source is not configured.

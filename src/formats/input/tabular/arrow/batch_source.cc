@@ -174,7 +174,7 @@ Status check_range_index(const Selection& selection, std::uint64_t row_count) {
   if (!selection.range || selection.range->count == row_count) return Unit{};
   return Error(ErrorCode::parse_error,
                fmt::format("the pandas index `{0}` has {1} values, but the file has {2} rows; save "
-                           "it with reset_index(), or leave it out with <skip_column {0}>"_refs,
+                           "it with reset_index(), or leave it out with <skip_column '{0}'>"_refs,
                            selection.range->name, selection.range->count, row_count))
       .with("file", selection.file);
 }
@@ -411,7 +411,7 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
     if (const Field* found = find_unsupported(field)) {
       const Error error(ErrorCode::unsupported,
                         fmt::format("column `{0}` has a type that cannot be loaded ({1}); convert "
-                                    "it, or leave it out with <skip_column {0}>"_refs,
+                                    "it, or leave it out with <skip_column '{0}'>"_refs,
                                     field.name, found->type_name));
       return naming_file(error.with("field", field.name), input.name);
     }

@@ -21,6 +21,7 @@
 #include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/lookahead.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 
 namespace braid::tabular::csv {
@@ -131,9 +132,10 @@ class CsvChunk final : public Chunk {
       std::size_t column = 2;
       while (column < names.size() && names[column] != attribute.name) ++column;
       if (column >= names.size()) {
+        std::vector<std::string> all = names;
+        all.emplace_back(attribute.name);
         return fault("the attribute '" + row_excerpt(attribute.name) + "' is not among the columns",
-                     "name all attributes, as in <columns '"_refs + join_words(names, ",") + ',' +
-                         row_excerpt(attribute.name) + "'>"_refs);
+                     "name all attributes, as in " + columns_hint(all));
       }
       cells[column] = {.kind = attribute.kind, .text = attribute.text};
     }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/csv/edge_list.h"
 #include "formats/input/tabular/csv/first_row.h"
@@ -471,17 +472,7 @@ std::string valid_text(std::string_view text) {
   }
 }
 
-std::string row_excerpt(std::string_view text) {
-  std::string out;
-  for (int count = 0; count < 60 && !text.empty(); ++count) {
-    const base::CodePoint point = base::decode_utf8(text);
-    const bool is_control = point.value < 0x20 || (point.value >= 0x7F && point.value < 0xA0);
-    const char32_t shown = is_control ? U' ' : point.value;
-    base::append_utf8(out, point.size == 0 ? U'\uFFFD' : shown);
-    text.remove_prefix(std::max<std::size_t>(point.size, 1));
-  }
-  return text.empty() ? out : out + "…";
-}
+std::string row_excerpt(std::string_view text) { return base::excerpt(text, 60); }
 
 std::string delimiter_name(char delimiter) {
   return delimiter == '\t' ? "a tab" : std::string{'\'', delimiter, '\''};

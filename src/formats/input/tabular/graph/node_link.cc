@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/quoting.h"
 #include "base/value/convert.h"
 #include "base/value/document.h"
 #include "formats/input/tabular/graph/node_link_text.h"
@@ -265,13 +266,18 @@ class NodeLinkReader {
     if (is_by_position_) {
       warn("positions in the array of nodes, from 0",
            best.matches > 0 ? "values of " + best.name : "values of a member",
-           best.matches > 0 ? best.name : "MEMBER");
+           best.matches > 0 ? member_in_hint(best.name) : "MEMBER");
     } else if (may_be_positions && option_.empty()) {
       warn("values of " + best.name, "positions in the array of nodes", "'#'");
     } else if (&best != keys_.data() && keys_.front().matches > 0) {
-      warn("values of " + best.name, "values of " + keys_.front().name, keys_.front().name);
+      warn("values of " + best.name, "values of " + keys_.front().name,
+           member_in_hint(keys_.front().name));
     }
     return Unit{};
+  }
+
+  static std::string member_in_hint(std::string_view name) {
+    return '\'' + base::hint_name(name, "MEMBER") + '\'';
   }
 
   void warn(const std::string& reading, const std::string& other, const std::string& option) {

@@ -6,10 +6,12 @@
 
 #include <fmt/format.h>
 
+#include "base/util/quoting.h"
 #include "formats/input/tabular/infer/edge_list.h"
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/hints.h"
 
 namespace braid::tabular::infer {
 namespace {
@@ -83,9 +85,8 @@ class Classifier {
     const bool is_directed = direction_of(pair.from->field.name, pair.to->field.name) != 0;
     if (is_directed || pair.names == ColumnPair::Names::kUsual || count > kRelationsMax) {
       survey_.warn("edge_types",
-                   fmt::format("the column stays a property; <rename '{}=:TYPE'> makes an edge "
-                               "type of each value"_refs,
-                               excerpt_of(relation.field.column)),
+                   fmt::format("the column stays a property; {} makes an edge type of each value",
+                               rename_hint(relation.field.column, ":TYPE")),
                    relation.file, relation.field.column);
       return false;
     }
@@ -389,7 +390,8 @@ class Classifier {
           "no_endpoints",
           fmt::format("the rows became nodes; if they are edges, pass <from_column '{}'> and "
                       "<to_column '{}'>, or add the file of their nodes"_refs,
-                      excerpt_of(pair.from->field.column), excerpt_of(pair.to->field.column)),
+                      base::hint_name(pair.from->field.column),
+                      base::hint_name(pair.to->field.column)),
           type.file, pair.from->field.column);
       return;
     }

@@ -8,6 +8,7 @@
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/hints.h"
 
 namespace braid::tabular::infer {
 namespace {
@@ -240,10 +241,8 @@ class TypeConnector {
       if (type.is_edge || target.tables.empty() ||
           (column.is_text() && !is_id_name(column.field.name)))
         return false;
-      problem = fmt::format(
-          "its values occur in {0}, perhaps by chance; <reference '{1}={0}'> makes edges of "
-          "them"_refs,
-          name, excerpt_of(column.field.column));
+      problem = fmt::format("its values occur in {}, perhaps by chance; {} makes edges of them",
+                            name, reference_hint(column.field.column, target.source_name));
     } else if (type.is_edge) {
       problem = "it refers to " + name +
                 ", but the rows are edges; <id_column @row> makes them nodes, with an edge for "

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/util/line_ends.h"
+#include "base/util/quoting.h"
 #include "base/util/similar_name.h"
 #include "base/value/json_text.h"
 #include "formats/input/row_elements.h"
@@ -356,7 +357,8 @@ class FirstObject {
   std::string unwrapping_remedy() const {
     if (auto paths = row_arrays(2); !paths.empty()) {
       paths.resize(std::min<std::size_t>(paths.size(), 4));
-      for (std::string& path : paths) path = "<json_rows "_refs + excerpt_of(path) + ">"_refs;
+      for (std::string& path : paths)
+        path = "<json_rows '"_refs + base::hint_name(path) + "'>"_refs;
       return "to load the elements of an array, pass " + join_words(paths, " or ");
     }
     const bool is_frame =

@@ -8,8 +8,10 @@
 
 #include <fmt/format.h>
 
+#include "base/util/quoting.h"
 #include "base/util/similar_name.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 
 namespace braid::tabular {
@@ -129,9 +131,11 @@ Error ColumnBinding::unknown_column(const HeaderField& field, bool is_inferred) 
   std::string expected = "a property of " + type->name;
   if (!unfilled.empty()) expected += ": " + excerpt_of(join_words(unfilled, ", "));
   std::string remedy = fmt::format(
-      "{0}load it into an existing property with <rename '{1}={2}'>, or leave it out with "
+      "{0}load it into an existing property with {2}, or leave it out with "
       "<skip_column '{1}'>; to add a property, {3}"_refs,
-      similar ? fmt::format("did you mean {}? ", *similar) : "", name, similar.value_or("PROPERTY"),
+      similar ? fmt::format("did you mean {}? ", *similar) : "",
+      base::hint_name(field.column, "COLUMN"),
+      rename_hint(field.column, similar.value_or("PROPERTY")),
       is_inferred ? "pass <infer>"_refs
                   : "edit the text of \"<@schema show>\" and pass it to \"<@schema apply>\""_refs);
   return column_error(ErrorCode::type_error,

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
@@ -29,18 +30,7 @@ std::string_view cell_id(const Cell& cell, std::string& buffer) {
   return is_plain_integer(number) ? number : text;
 }
 
-std::string excerpt_of(std::string_view text) {
-  constexpr std::size_t kCharactersMax = 80;
-  std::string out;
-  for (std::size_t count = 1; !text.empty(); ++count) {
-    const base::CodePoint point = base::decode_utf8(text);
-    if (count == kCharactersMax && text.size() > point.size) return out + "…";
-    const bool is_control = point.value < 0x20 || (point.value >= 0x7F && point.value < 0xA0);
-    base::append_utf8(out, point.size == 0 || is_control ? U' ' : point.value);
-    text.remove_prefix(std::max<std::size_t>(point.size, 1));
-  }
-  return out;
-}
+std::string excerpt_of(std::string_view text) { return base::excerpt(text); }
 
 load::ValueProblem cell_problem(std::string message, std::string expected, std::string remedy) {
   load::ValueProblem out;

@@ -12,6 +12,7 @@
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/python_literal.h"
 #include "formats/input/tabular/written_amount.h"
@@ -202,8 +203,7 @@ bool is_date_number(std::string_view digits) {
 }
 
 std::string declaring_option(const HeaderField& field, std::string_view type) {
-  return fmt::format("<rename '{}={}:{}'>"_refs, excerpt_of(field.column), excerpt_of(field.name),
-                     type);
+  return retype_hint(field.column, field.name, type);
 }
 
 /// Why a value rules out the types in `before`, and what to do about it.

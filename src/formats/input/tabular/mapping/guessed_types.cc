@@ -12,6 +12,7 @@
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 
 namespace braid::tabular {
@@ -180,10 +181,10 @@ load::ValueProblem empty_guess_problem(const schema::NamedDeclaration* plan,
     remedy = "pass <infer> to give it a type that holds them"_refs;
   } else if (guess == schema::kBlankGuess) {
     cause = "had only cells such as \"\" and NA, which were stored as text";
-    remedy = fmt::format(
+    remedy =
         "set those to null with a statement, and then pass <infer>; or keep text "
-        "with <infer> and <rename '{}={}:string'>"_refs,
-        excerpt_of(field.column), excerpt_of(field.name));
+        "with <infer> and "_refs +
+        retype_hint(field.column, field.name, "string");
   }
   const std::string word = schema::guess_word(own.type);
   return cell_problem(fmt::format("{}.{} was inferred as {} when it {}, and these values are of "
@@ -209,13 +210,14 @@ Status check_stated_type(const schema::NamedDeclaration* plan, const schema::Rec
       std::ranges::any_of(plan->clauses, states_it))
     return Unit{};
   const std::string suffix = field.declared + (field.is_list ? "[]" : "");
-  return column_error(ErrorCode::type_error,
-                      fmt::format("{}.{} is {}, and a load cannot change text to {}", type.name,
-                                  own.name, schema::guess_word(own.type), suffix),
-                      field.column,
-                      fmt::format("load the column into a new property with <infer> and <rename "
-                                  "'{}={}_value:{}'>, or infer a new graph from all files"_refs,
-                                  excerpt_of(field.column), own.name, suffix));
+  return column_error(
+      ErrorCode::type_error,
+      fmt::format("{}.{} is {}, and a load cannot change text to {}", type.name, own.name,
+                  schema::guess_word(own.type), suffix),
+      field.column,
+      fmt::format("load the column into a new property with <infer> and {}, or infer a new "
+                  "graph from all files"_refs,
+                  retype_hint(field.column, own.name + "_value", suffix)));
 }
 
 LoadWarning date_serial_warning(const Cell& cell, const HeaderField& field, std::uint64_t line) {

@@ -11,6 +11,7 @@
 #include "base/value/json_text.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/row_ids.h"
 #include "storage/schema/schema.h"
@@ -310,8 +311,8 @@ void warn_of_points(const TableHeader& header, load::Warnings& warnings) {
     warnings.add({.kind = "stored_as_text",
                   .message = fmt::format(
                       "the points were stored as text; to store points in a schemaless graph, pass "
-                      "<rename '{}={}:point{}'>, and otherwise the same with :string"_refs,
-                      excerpt_of(field.column), excerpt_of(field.name), field.is_list ? "[]" : ""),
+                      "{}, and otherwise the same with :string",
+                      retype_hint(field.column, field.name, field.is_list ? "point[]" : "point")),
                   .column = field.column});
   }
 }

@@ -10,6 +10,7 @@
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/header.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
@@ -289,9 +290,8 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
       return;
     warnings.add(
         {.kind = "missing_column",
-         .message = fmt::format(
-             "the table lacks this column, {}; if it was renamed, pass <rename '{}={}'>"_refs, use,
-             other.empty() ? "COLUMN" : excerpt_of(other), excerpt_of(name)),
+         .message = fmt::format("the table lacks this column, {}; if it was renamed, pass {}", use,
+                                rename_hint(other.empty() ? "COLUMN" : other, name)),
          .column = name});
   };
   for (const auto& [word, arguments] : plan.clauses) {

@@ -19,6 +19,7 @@
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "storage/schema/schemaless.h"
 
@@ -297,8 +298,9 @@ class SchemalessRows {
       warnings_.add({.kind = "mixed_values",
                      .message = fmt::format(
                          "\"{0}\" was stored as {1}, a type that the first rows lack; set the "
-                         "column's type as in <rename '{2}={2}:string'>"_refs,
-                         excerpt_of(cell.text), columnar::to_string(own), excerpt_of(field.column)),
+                         "column's type as in {2}",
+                         excerpt_of(cell.text), columnar::to_string(own),
+                         retype_hint(field.column, field.name, "string")),
                      .line = row_.line,
                      .column = field.column});
     }

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <serd/serd.h>
 
+#include "base/util/quoting.h"
 #include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "query/lang/sparql/rdf/literals.h"
@@ -77,8 +78,7 @@ class DocumentReader {
     static_cast<void>(std::vsnprintf(buffer, sizeof buffer, error->fmt, *error->args));
     std::string message = buffer;
     if (message.ends_with('\n')) message.pop_back();
-    std::ranges::replace_if(message, [](char c) { return c < ' ' || c > '~'; }, '?');
-    return of(handle).record(Error(ErrorCode::parse_error, message));
+    return of(handle).record(Error(ErrorCode::parse_error, base::printable(message)));
   }
 
   static SerdStatus on_base(void* handle, const SerdNode* iri) {
