@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: Apache-2.0
+"""procedures.md and functions.md, from SHOW PROCEDURES and SHOW FUNCTIONS."""
+
+import collections
+import json
+
+from reference.fields import Field, Fields, Json, Tables
+from reference.markdown import Page, code, escape, fenced, link, sentence, table
+from reference.product import Product
+
+_MODES = {"READ": "It only reads.", "WRITE": "It may write.", "SCHEMA": "It may change the schema."}
+
+
+def _show(product: Product, kind: str) -> list[Json]:
+    lines = product.run("query", product.graph, "--format", "jsonl", "-e", f"SHOW {kind} YIELD *")
+    return sorted(map(json.loads, lines.splitlines()), key=lambda row: str(row["name"]).lower())
+
+
+def _fields(described: list[Json] | None) -> Fields:
+    """Empty if they add nothing to the signature."""
+    fields = tuple(Field(each["name"], code(each["type"]), escape(each["description"]))
+                   for each in described or ())
+    return fields if any(field.description for field in fields) else ()
+
+
+def _index(groups: dict[str, list[Json]]) -> str:
+    rows = []
+    for title, routines in groups.items():
+        families = collections.defaultdict(list)
+        for routine in routines:
+            words = routine["name"].split(".")
+            families[".".join(words[:min(len(words) - 1, 2)])].append(routine["name"])
+        for family, names in sorted(families.items(), key=lambda item: item[0].lower()):
+            links = (link(name, code(name.removeprefix(f"{family}."))) for name in names)
+            rows.append([code(f"{family}.") if family else title, ", ".join(links)])
+    return table(["Group", "Names"], rows)
+
+
+def _write(page: Page, groups: dict[str, list[Json]]) -> str:
+    page.add(_index(groups))
+    arguments = Tables("Shared arguments", ["Argument", "Type", "Description"], ())
+    columns = Tables("Shared columns", ["Column", "Type", "Description"], ())
+    for title, routines in groups.items():
+        page.heading(2, title)
+        for routine in routines:
+            name, returned = routine["name"], routine["returnDescription"]
+            page.heading(3, name)
+            notes = [sentence(routine["description"]), _MODES.get(routine.get("mode", ""), "")]
+            if routine["isDeprecated"]:
+                successor = routine["deprecatedBy"]
+                notes += ["It is deprecated.", f"Use {code(successor)}." if successor else ""]
+            page.add(" ".join(filter(None, notes)), fenced("text", routine["signature"] or ""))
+            arguments.write(page, name, _fields(routine["argumentDescription"]))
+            if isinstance(returned, list):
+                columns.write(page, name, _fields(returned))
+    return page.text()
+
+
+def write_procedures(product: Product) -> str:
+    groups = collections.defaultdict(list)
+    for routine in _show(product, "PROCEDURES"):
+        groups[f"The {routine['name'].partition('.')[0]} procedures"].append(routine)
+    return _write(Page(
+        "Procedures", "`SHOW PROCEDURES`",
+        "A [Cypher](../languages/cypher.md) statement runs a procedure with `CALL name(arguments) "
+        "YIELD columns`. The guides explain the [algorithms](../user/queries/algorithms.md), "
+        "[`gds.*`](../languages/gds.md), [APOC](../languages/apoc.md) and the "
+        "[server procedures](../languages/server-procedures.md)."), groups)
+
+
+def write_functions(product: Product) -> str:
+    groups: dict[str, list[Json]] = {"Scalar functions": [], "Aggregating functions": []}
+    for routine in _show(product, "FUNCTIONS"):
+        namespace, dot, _ = routine["name"].partition(".")
+        kind = "Aggregating" if routine["aggregating"] else "Scalar"
+        groups.setdefault(f"The {namespace} functions" if dot else f"{kind} functions",
+                          []).append(routine)
+    return _write(Page(
+        "Functions", "`SHOW FUNCTIONS`",
+        "These are the functions of [Cypher](../languages/cypher.md). The guides to "
+        "[functions](../languages/cypher-functions.md) and [APOC](../languages/apoc.md) have "
+        "examples and further rules."), groups)
