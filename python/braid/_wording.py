@@ -78,7 +78,7 @@ def _literal(field: _Field, value: str, caller: str) -> str:
     if value[0] == value[-1] == "'":
         value = value[1:-1]
     if caller not in _operations():  # a method
-        if field.name in ("rename", "reference") and "=" in value:
+        if field.name in ("rename", "reference") and "=" in value and not value.startswith('["'):
             return json.dumps(dict([value.rsplit("=", 1)]), ensure_ascii=False)
         if set(field.choices) == {"yes", "no"}:
             return str(value == "yes")
@@ -88,7 +88,7 @@ def _literal(field: _Field, value: str, caller: str) -> str:
 
 def _argument(found: _Reference, caller: str) -> str | None:
     if found.name == "=":
-        return None if found.has_words else json.dumps(found.value)
+        return None if found.has_words else _literal(_Field("="), found.value, caller)
     if found.name in ("at", "no_header") and caller not in _operations():
         return "at()" if found.name == "at" else "header=False"
     if (field := _fields(caller).get(found.name)) is None:

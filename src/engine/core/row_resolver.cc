@@ -368,8 +368,8 @@ Error ambiguous_name(const RowName& name, std::span<const FoundRow> rows) {
   std::vector<std::string> choices;
   for (const FoundRow& row : rows.first(std::min(rows.size(), kAmbiguousRowsListed))) {
     ids.emplace_back(row.id);
-    choices.push_back(fmt::format("{} {} {} for the {} with this {}", field,
-                                  base::shell_literal(kAnyLabel), base::shell_literal(row.id),
+    choices.push_back(fmt::format("{} <= '{}'> <= '{}'> for the {} with this {}"_refs, field,
+                                  kAnyLabel, base::hint_name(row.id, "ID"),
                                   row.labels.empty() ? "row" : row.labels,
                                   row.id == name.id ? "id" : "key"));
   }

@@ -61,7 +61,8 @@ void spell_in_cypher(const base::Reference& found, std::string& out) {
   if (row != nullptr && ops::is_offered(*row, &ops::Omissions::cypher)) {
     out += (found.has_words ? "call " : "") + procedure_name(*row) + "()";
   } else if (found.is_operation || found.name.find_first_of("=.") != std::string::npos) {
-    out += found.text;
+    out +=
+        found.name == "=" && !found.has_words ? base::value_literal(found.value, '\'') : found.text;
   } else if (found.name == "query_file") {
     out.erase(std::min(out.rfind(" or "), out.size()));
   } else {

@@ -8,7 +8,7 @@ if(TARGET braid)
     truncation truncation_model truncation_kill retention retention_model fork_files
     damage erase erase_kill erase_model algorithms packed_storage
     erase_keys job_removal conversion defaults import_kill load_csv
-    work work_kill fleet languages rdf foreign_keys help
+    work work_kill fleet languages rdf foreign_keys help hints
     branch_statement cypher_commands cypher_functions merge schema_change history
     blame blame_model returned_rows empty_overwrite merge_kill undo_kill refresh_kill marks
     series broker schemaless json_property projection blob edge_pairs spill)

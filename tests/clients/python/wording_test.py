@@ -43,6 +43,8 @@ class TextTest(unittest.TestCase):
             "use <mode append> or <= merge>": 'use mode="append" or "merge"',
             "<id_column @row> makes nodes": 'id_column="@row" makes nodes',
             "use <rename 'a --b=c'>": 'use rename={"a --b": "c"}',
+            "use <skip_column 'it's \"a\"\n'>": r'''use skip_column="it's \"a\"\n"''',
+            "use <skip_column 'NAME'> or <= 'it's'>": '''use skip_column="NAME" or "it's"''',
             "name it with <null> if it is missing": "name it with null= if it is missing",
             'use "<@load <rejects FILE>>"': "use load(skip_bad_rows=True)",
             "run `<@optimize>` first": 'run command("optimize") first',

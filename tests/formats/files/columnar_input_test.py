@@ -182,7 +182,8 @@ class BothFormats:
         for column in (self.unsupported, periods):
             self.write(pa.table({"Odd": column, "k": [1]}), self.path)
             self.define()
-            self.assertIn("--skip-column Odd", self.refused("unsupported", self.command)["message"])
+            self.assertIn("--skip-column 'Odd'",
+                          self.refused("unsupported", self.command)["message"])
             self.assertEqual(self.loaded(options="--skip-column odd"), [{"k": 1}])
 
     def test_no_rows(self):

@@ -43,8 +43,9 @@ std::string_view replacement_of(std::span<const Replacement> table, std::string_
 
 void append_reference(const base::Reference& found, const Vocabulary& words, std::string& out) {
   if (found.name == "=") {
-    const std::string_view own = found.has_words ? replacement_of(kWords, found.text) : "";
-    out += own.empty() ? found.text : own;
+    const std::string_view own = replacement_of(kWords, found.text);
+    const std::string_view said = own.empty() ? found.text : own;
+    out += found.has_words ? std::string(said) : base::value_literal(found.value, '"');
     return;
   }
   std::string name = found.name;
