@@ -97,9 +97,41 @@ std::uint64_t commit_time_ahead_seconds(const cluster::Cluster& graphs, std::str
   return most_ms / 1000;
 }
 
+/// tools/reference/metrics.py reads the names and the help from the calls of `add` and `gauge`.
 std::string metric_head(std::string_view name, std::string_view help) {
   return fmt::format("# HELP braid_{0} {1}.\n# TYPE braid_{0} {2}\n", name, help,
                      name.ends_with("_total") ? "counter" : "gauge");
+}
+
+/// Calls `add` with the name, the help, the value and any labels of each sample.
+template <class Add>
+void add_retention_metrics(Retention& retention, std::string_view tenant, const Add& add) {
+  const Retention::Totals& totals = retention.totals();
+  add("retention_runs_total", "Runs of the retention policy on a graph", totals.runs);
+  add("retention_failures_total", "Runs of the retention policy that failed", totals.failures);
+  add("retention_removed_bytes_total", "Bytes that the retention policy removed",
+      totals.bytes_removed);
+  add("retention_truncated_records_total", "Log records that the retention policy truncated",
+      totals.records_truncated);
+  for (const Retention::Successes& last : retention.successes()) {
+    const auto seconds = static_cast<std::uint64_t>(last.backup_ms / 1000);
+    if (last.graph.empty()) {
+      add("catalog_backup_failures_total", "Scheduled backups of a cluster's catalog that failed",
+          last.backup_failures);
+      add("catalog_backup_last_success_timestamp_seconds",
+          "When a scheduled backup of a cluster's catalog last succeeded", seconds);
+    } else if (last.tenant == tenant) {
+      const std::string label = fmt::format("{{graph={}}}", json::to_text(last.graph));
+      add("retention_last_success_timestamp_seconds",
+          "When the retention policy last succeeded on a graph",
+          static_cast<std::uint64_t>(last.round_ms / 1000), label);
+      if (!retention.has_backups()) continue;
+      add("backup_failures_total", "Scheduled backups of a graph that failed", last.backup_failures,
+          label);
+      add("backup_last_success_timestamp_seconds",
+          "When a scheduled backup of a graph last succeeded", seconds, label);
+    }
+  }
 }
 
 /// Of disks, maintenance, shared storage and the retention policy. It names only the graphs of
@@ -150,34 +182,8 @@ std::string storage_metrics(Pipeline& pipeline, std::string_view tenant) {
   }
   add("forwarded_requests_total", "Requests that another server answered",
       pipeline.forwarder().forwarded_count());
-  if (Retention* const retention = pipeline.options().retention) {
-    const Retention::Totals& totals = retention->totals();
-    add("retention_runs_total", "Runs of the retention policy on a graph", totals.runs);
-    add("retention_failures_total", "Runs of the retention policy that failed", totals.failures);
-    add("retention_removed_bytes_total", "Bytes that the retention policy removed",
-        totals.bytes_removed);
-    add("retention_truncated_records_total", "Log records that the retention policy truncated",
-        totals.records_truncated);
-    for (const Retention::Successes& last : retention->successes()) {
-      const auto seconds = static_cast<std::uint64_t>(last.backup_ms / 1000);
-      if (last.graph.empty()) {
-        add("catalog_backup_failures_total", "Scheduled backups of a cluster's catalog that failed",
-            last.backup_failures);
-        add("catalog_backup_last_success_timestamp_seconds",
-            "When a scheduled backup of a cluster's catalog last succeeded", seconds);
-      } else if (last.tenant == tenant) {
-        const std::string label = fmt::format("{{graph={}}}", json::to_text(last.graph));
-        add("retention_last_success_timestamp_seconds",
-            "When the retention policy last succeeded on a graph",
-            static_cast<std::uint64_t>(last.round_ms / 1000), label);
-        if (!retention->has_backups()) continue;
-        add("backup_failures_total", "Scheduled backups of a graph that failed",
-            last.backup_failures, label);
-        add("backup_last_success_timestamp_seconds",
-            "When a scheduled backup of a graph last succeeded", seconds, label);
-      }
-    }
-  }
+  if (Retention* const retention = pipeline.options().retention)
+    add_retention_metrics(*retention, tenant, add);
   std::string text;
   for (const auto& family : families) text += family.second;
   return text;
