@@ -147,6 +147,32 @@ class Layers(CheckTest):
         self.red("src/misc/misc.h", "not in the list")
 
 
+class ImportCycles(CheckTest):
+    def setUp(self):
+        super().setUp()
+        self.write("python/braid/__init__.py", "from ._graph import Graph\n")
+        self.write("python/braid/_graph.py", "from . import _braid, _rows\n")
+        self.write("python/braid/_rows.py", "import json\nfrom .errors import Error\n")
+        self.write("python/braid/errors.py", "")
+        self.write("python/braid/_braid.pyi", "")
+
+    def test_imports_in_one_direction_are_green(self):
+        self.assert_green("check_layers")
+
+    def test_each_form_of_an_import_closes_a_cycle(self):
+        for text in ("from ._graph import Graph", "from . import _graph", "import braid._graph",
+                     "from braid._graph import Graph", "def f():\n    from . import _graph",
+                     "if TYPE_CHECKING:\n    from ._graph import Graph"):
+            with self.subTest(text):
+                self.write("python/braid/errors.py", text + "\n")
+                self.assert_red("check_layers", "import-cycle", "errors -> _graph",
+                                "_rows -> errors")
+
+    def test_a_name_of_the_package_closes_a_cycle(self):
+        self.write("python/braid/errors.py", "from . import Graph\n")
+        self.assert_red("check_layers", "errors -> __init__")
+
+
 class Style(CheckTest):
     def red(self, *expected):
         self.assert_red("check_style", *expected)
