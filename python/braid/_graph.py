@@ -88,8 +88,8 @@ class WorkItem:
         self.payload: str = claim["payload"]
         self.attempt: int = claim["attempt"]
         self.epoch: int = claim["epoch"]
-        self.graph = target.on(claim["branch"])
-        self.lease_lost = False
+        self.graph: Graph = target.on(claim["branch"])
+        self.lease_lost: bool = False
         self._target = target
         self._ticket: Options = {"id": self.id, "epoch": self.epoch, "tenant": tenant}
 

@@ -132,7 +132,7 @@ class Transaction:
             else _OnServer(backend, options))
         self._receipt: Receipt | None = None
         self._has_scripts = options["lang"] == "cypher"
-        self.is_replay = self._steps.is_replay
+        self.is_replay: bool = self._steps.is_replay
         self._release = weakref.finalize(self, self._steps.rollback)
         self._release.atexit = False  # closing the graph must still find and cancel it
 

@@ -19,14 +19,14 @@ class Error(Exception):
         response: The whole error, in the JSON form of the HTTP API.
     """
 
-    code = "internal"
+    code: str = "internal"
     _option = ""
     _marked: dict[str, Any] | None = None
 
     def __init__(self, message: str, **details: Any) -> None:
         super().__init__(message)
-        self.message = message
-        self.details = details
+        self.message: str = message
+        self.details: dict[str, Any] = details
         self.line: int | None = None
         self.column: int | None = None
         self.response: dict[str, Any] = {}

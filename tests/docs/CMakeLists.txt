@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# The examples of the manual.
+# The site, the generated reference and the examples of the manual.
+braid_python_test(docs.site site_test.py LABELS docs NO_BINARY MAY_SKIP)
 if(NOT TARGET braid)
   return()
 endif()
@@ -7,6 +8,9 @@ set(environment CXX=${CMAKE_CXX_COMPILER})
 if(TARGET braid-sql)
   list(APPEND environment BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>)
 endif()
+
+braid_python_test(docs.reference ${PROJECT_SOURCE_DIR}/tools/write_reference
+  ARGS --check ${PROJECT_BINARY_DIR} LABELS process docs PACKAGE)
 
 function(braid_docs_test name)
   braid_python_test(docs.${name} examples_test.py ARGS -v ${ARGN} LABELS process docs

@@ -117,7 +117,7 @@ class _Writer:
                               + ", ".join(sorted(unmatched)))
         for names, text in entries:
             kinds = [types.get(name, "") for name in names]
-            kinds = kinds[:1] if len(set(kinds)) == 1 else kinds * (len(kinds) == 2)
+            kinds = kinds[:1] if len(set(kinds)) == 1 else kinds
             yield [codes(names), ", ".join(map(self._type, kinds)), self.text(text)]
 
     def _arguments(self, heading: str, function: ast.FunctionDef, described: Docstring,
@@ -162,7 +162,7 @@ class _Writer:
             self._arguments(name, constructor, described, value.__module__)
         else:
             self.page.add(table(["Attribute", "Type", "Description"], self._entries(
-                name, described, "Attributes", _attributes(node), {"code"})))
+                name, described, "Attributes", _attributes(node), set())))
         if len(methods) > 3:
             self.page.add(table(["Member", "Description"], (
                 [link(f"{name}.{each.name}", code(each.name)), self.summary(each)]
