@@ -25,6 +25,12 @@ Options:
   --mode MODE:{a,b} Needs: --data Excludes: --to --at
                               How to load
 
+Result:
+  The tag.
+  commit  object or null    The tagged commit.
+    id    string            Its id.
+  name    optional string   The name.
+
 Example:
   braid tag create shop.braid v1
 """
@@ -52,6 +58,13 @@ class Commands(unittest.TestCase):
             Field("--max-transaction-size", "`SIZE`", "The memory of one"),
             Field("--mode", "`a`, `b`", "How to load. Needs `--data`. Excludes `--at`, `--to`")))
         self.assertEqual(command.example, "braid tag create shop.braid v1")
+
+    def test_indented_members_belong_to_the_member_above(self):
+        command = commands.parse("braid tag create", HELP)
+        self.assertEqual((command.result, command.members), ("The tag.", (
+            Field("commit", "object or null", "The tagged commit.",
+                  members=(Field("id", "string", "Its id."),)),
+            Field("name", "optional string", "The name."))))
 
 
 class Sharing(unittest.TestCase):

@@ -10,6 +10,7 @@ from reference.markdown import Page, code, codes, escape, link, table
 Json = dict[str, Any]
 _SHARED_USES_MIN = 8
 _LINKED_ROWS_MIN = 4
+_LINKED_TABLE_ROWS_MIN = 10
 
 
 class Field(NamedTuple):
@@ -74,7 +75,12 @@ class Tables:
         """`heading` is that of the section which is being written."""
         shared = [field for field in fields if self._shared.get(field.name) == field]
         own = tuple(field for field in fields if field not in shared)
+        if earlier := self._first_use.get(fields):
+            page.add(f"The {self._columns[0].lower()}s are those of {earlier}.")
+            return
         page.add(table(self._columns, self._rows(own, heading)))
+        if _size(own) >= _LINKED_TABLE_ROWS_MIN:
+            self._remember(fields, self._link(heading))
         if shared:
             page.add(f"{link(self._title, self._title)}: {codes(each.name for each in shared)}.")
 
@@ -97,6 +103,10 @@ class Schemas:
         schema = self.resolve(schema)
         if choices := schema.get("anyOf") or schema.get("oneOf"):
             return " or ".join(dict.fromkeys(map(self.type_of, choices)))
+        if "allOf" in schema:
+            return self.type_of(schema["allOf"][-1])
+        if schema.get("format") == "date-time":
+            return "time"
         if "enum" in schema:
             return codes(map(str, schema["enum"]))
         kinds = schema.get("type", "any")
@@ -112,7 +122,7 @@ class Schemas:
     def members(self, schema: Json, *, marks: bool = True) -> Fields:
         """Those of an object, or of an array's objects. `marks` says which are required."""
         schema = self.resolve(schema)
-        inner = [*schema.get("anyOf", ()), *schema.get("oneOf", ())]
+        inner = [each for word in ("allOf", "anyOf", "oneOf") for each in schema.get(word, ())]
         inner += [schema["items"]] if "items" in schema else []
         required = schema.get("required", ()) if marks else ()
         own = [self.field(name, member, name in required, marks=marks)

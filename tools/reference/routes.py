@@ -27,7 +27,8 @@ class Route(NamedTuple):
 def _route(schemas: Schemas, method: str, path: str, operation: Json) -> Route:
     def members(message: Json, marks: bool) -> Fields:
         content = schemas.resolve(message).get("content", {})
-        return schemas.members(content.get(_JSON, {}).get("schema", {}), marks=marks)
+        media = content.get(_JSON) or content.get("application/x-ndjson", {})
+        return schemas.members(media.get("schema", {}), marks=marks)
 
     parameters = []
     for each in map(schemas.resolve, operation["parameters"]):

@@ -5,7 +5,7 @@ import collections
 import json
 
 from reference.fields import Field, Fields, Json, Tables
-from reference.markdown import Page, code, escape, fenced, link, sentence, table
+from reference.markdown import Page, code, fenced, link, sentence, table
 from reference.product import Product
 
 _MODES = {"READ": "It only reads.", "WRITE": "It may write.", "SCHEMA": "It may change the schema."}
@@ -18,7 +18,11 @@ def _show(product: Product, kind: str) -> list[Json]:
 
 def _fields(described: list[Json] | None) -> Fields:
     """Empty if they add nothing to the signature."""
-    fields = tuple(Field(each["name"], code(each["type"]), escape(each["description"]))
+    def description(each: Json) -> str:
+        default = f"The default is {code(each['default'])}." if "default" in each else ""
+        return f"{sentence(each['description'])} {default}".strip()
+
+    fields = tuple(Field(each["name"], code(each["type"]), description(each))
                    for each in described or ())
     return fields if any(field.description for field in fields) else ()
 
