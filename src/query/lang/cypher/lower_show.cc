@@ -6,6 +6,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/similar_name.h"
+#include "query/lang/cypher/help/routine_help.h"
 #include "query/lang/cypher/lowerer.h"
 
 namespace braid::cypher {
@@ -47,60 +48,71 @@ constexpr auto kDetailColumns = std::to_array<std::string_view>({"signature",
 constexpr auto kSyntaxFunctions = std::to_array<std::string_view>(
     {"all", "allReduce", "any", "count", "none", "property_exists", "reduce", "single"});
 
-struct RoutineField {
-  std::string name;
-  TypeSet types = kAnyType;
-};
-
-/// A function or procedure.
+/// A function or procedure. Each of its fields has a type.
 struct ShownRoutine {
-  bool has_signature = false;
-  std::vector<RoutineField> arguments = {};
-  std::vector<RoutineField> results = {};
+  std::string_view description = {};
+  std::vector<FieldHelp> arguments = {};
+  std::vector<FieldHelp> results = {};
   bool is_aggregate = false;
 };
 using ShownRoutines = std::map<std::string_view, ShownRoutine>;
 
-std::string field_type_text(const RoutineField& field) {
-  ValueType type{field.types | ValueType::kNull};
-  if (!type.is_any() && (field.types & kList) != 0)
-    type = {type.types & ~kList, {ValueType{kAnyType}}};
+std::string field_type_text(TypeSet types) {
+  ValueType type{types | ValueType::kNull};
+  if (!type.is_any() && (types & kList) != 0) type = {type.types & ~kList, {ValueType{kAnyType}}};
   return to_text(type);
 }
 
-std::string fields_text(const std::vector<RoutineField>& fields) {
+std::string fields_text(const std::vector<FieldHelp>& fields) {
   std::string text = "(";
-  for (const RoutineField& field : fields) {
+  for (const FieldHelp& field : fields) {
     if (text.size() > 1) text += ", ";
-    text.append(field.name).append(" :: ").append(field_type_text(field));
+    text.append(field.name).append(" :: ").append(field.type);
   }
   return text + ")";
 }
 
-Datum fields_value(const std::vector<RoutineField>& fields) {
+Datum fields_value(const std::vector<FieldHelp>& fields) {
   Datum::List list;
-  for (const RoutineField& field : fields) {
-    list.push_back(Datum::map({{"name", Datum::string(field.name)},
-                               {"type", Datum::string(field_type_text(field))},
-                               {"description", Datum::view("")},
-                               {"isDeprecated", Datum::boolean(false)}}));
+  for (const FieldHelp& field : fields) {
+    const std::string preface = field.is_optional && field.fallback.empty() ? "Optional. " : "";
+    Datum::Map entries = {{"name", Datum::string(field.name)},
+                          {"type", Datum::string(field.type)},
+                          {"description", Datum::string(preface + field.description)},
+                          {"isDeprecated", Datum::boolean(false)}};
+    if (!field.fallback.empty()) entries.emplace_back("default", Datum::string(field.fallback));
+    list.push_back(Datum::map(std::move(entries)));
   }
   return Datum::list(std::move(list));
 }
 
-ShownRoutines shown_functions() {
-  ShownRoutines all;
-  for (const std::string_view name : Lowerer::intrinsic_function_names()) all[name] = {};
-  for (const std::string_view name : kSyntaxFunctions) all[name].is_aggregate = name == "count";
-  for (const std::string_view name : functions::names()) {
-    const functions::Definition& definition = *functions::find(base::lower_case(name));
-    ShownRoutine& routine = all[name];
-    routine = {true, {}, {RoutineField{"", definition.result}}, definition.aggregate != nullptr};
-    for (const TypeSet types : definition.arguments)
-      routine.arguments.push_back(
-          {"argument" + std::to_string(routine.arguments.size() + 1), types});
+/// A routine that the tables lack is listed all the same, without a description.
+const RoutineHelp& help_of_routine(const HelpByName& all, std::string_view name) {
+  static const RoutineHelp kMissing{};
+  const auto found = all.find(base::lower_case(name));
+  return found != all.end() ? found->second : kMissing;
+}
+
+/// For a routine that the compiler lowers itself, whose help has the whole signature.
+ShownRoutine& add_intrinsic_routine(const HelpByName& helps, std::string_view name,
+                                    ShownRoutines& all) {
+  const RoutineHelp& help = help_of_routine(helps, name);
+  return all[help.name.empty() ? name : std::string_view(help.name)] = {
+             help.description, help.arguments, help.results};
+}
+
+ShownRoutine defined_function(std::string_view name) {
+  const functions::Definition& definition = *functions::find(base::lower_case(name));
+  const RoutineHelp& help = help_of_routine(function_help(), name);
+  ShownRoutine routine{help.description, help.arguments, help.results,
+                       definition.aggregate != nullptr};
+  routine.arguments.resize(definition.arguments.size());
+  for (std::size_t i = 0; i < definition.arguments.size(); ++i) {
+    std::string& type = routine.arguments[i].type;
+    if (type.empty()) type = field_type_text(definition.arguments[i]);
   }
-  return all;
+  if (routine.results.empty()) routine.results.push_back({"", field_type_text(definition.result)});
+  return routine;
 }
 
 TypeSet shown_types(datum::Type type) {
@@ -111,29 +123,34 @@ TypeSet shown_types(Procedure::Type type) {
   return kTypes.at(static_cast<std::size_t>(type));
 }
 
-void add_shown_procedures(const auto& procedures, ShownRoutines& all) {
-  for (const auto& procedure : procedures) {
-    ShownRoutine routine{true};
-    for (const auto& field : procedure->arguments)
-      routine.arguments.push_back({field.name, shown_types(field.type)});
-    for (const auto& field : procedure->results)
-      routine.results.push_back({field.name, shown_types(field.type)});
-    all[procedure->name] = std::move(routine);
+ShownRoutine declared_routine(const auto& procedure, std::string_view description) {
+  ShownRoutine routine{description};
+  for (const auto& field : procedure.arguments)
+    routine.arguments.push_back({field.name, field_type_text(shown_types(field.type))});
+  for (const auto& field : procedure.results)
+    routine.results.push_back({field.name, field_type_text(shown_types(field.type))});
+  return routine;
+}
+
+ShownRoutine built_in_routine(const algebra::ProcedureSignature& signature,
+                              const RoutineHelp& help) {
+  ShownRoutine routine = declared_routine(signature, help.description);
+  for (std::size_t i = 0; i < routine.arguments.size(); ++i) {
+    FieldHelp& argument = routine.arguments[i];
+    if (i >= signature.required_arguments)
+      argument.fallback = signature.arguments[i].type == datum::Type::map ? "{}" : "null";
+    const auto note = std::ranges::find(help.arguments, argument.name, &FieldHelp::name);
+    if (note == help.arguments.end()) continue;
+    argument.description = note->description;
+    if (!note->fallback.empty()) argument.fallback = note->fallback;
   }
+  return routine;
 }
 
 /// In the order of Neo4j's columns.
 Datum::Map routine_row(const std::string& name, const ShownRoutine& routine, bool is_function) {
-  Datum signature;
-  Datum arguments;
-  Datum results;
-  if (routine.has_signature) {
-    const std::string result =
-        is_function ? field_type_text(routine.results[0]) : fields_text(routine.results);
-    signature = Datum::string(name + fields_text(routine.arguments) + " :: " + result);
-    arguments = fields_value(routine.arguments);
-    results = is_function ? Datum::string(result) : fields_value(routine.results);
-  }
+  const std::string result = is_function && !routine.results.empty() ? routine.results[0].type
+                                                                     : fields_text(routine.results);
   const Datum no = Datum::boolean(false);
   Datum::Map row;
   const auto add = [&row](const char* column, const Datum& value, bool is_present = true) {
@@ -141,15 +158,15 @@ Datum::Map routine_row(const std::string& name, const ShownRoutine& routine, boo
   };
   add("name", Datum::string(name));
   add("category", Datum::view(routine.is_aggregate ? "Aggregating" : "Scalar"), is_function);
-  add("description", routine.has_signature ? signature : Datum::view(""));
+  add("description", Datum::string(std::string(routine.description)));
   add("mode",
       Datum::view(is_writing_procedure(name) || is_command_procedure(name) ? "WRITE" : "READ"),
       !is_function);
   add("worksOnSystem", Datum::boolean(name.starts_with("dbms.")), !is_function);
-  add("signature", signature);
+  add("signature", Datum::string(name + fields_text(routine.arguments) + " :: " + result));
   add("isBuiltIn", Datum::boolean(true), is_function);
-  add("argumentDescription", arguments);
-  add("returnDescription", results);
+  add("argumentDescription", fields_value(routine.arguments));
+  add("returnDescription", is_function ? Datum::string(result) : fields_value(routine.results));
   add("aggregating", Datum::boolean(routine.is_aggregate), is_function);
   add("admin", no, !is_function);
   add("rolesExecution", {});
@@ -161,26 +178,37 @@ Datum::Map routine_row(const std::string& name, const ShownRoutine& routine, boo
 }
 
 ShownRoutines all_functions(algebra::ProcedureSignatures built_ins) {
-  ShownRoutines routines = shown_functions();
-  ShownRoutines implemented;
-  add_shown_procedures(built_ins, implemented);
-  for (auto& [name, routine] : implemented) {
-    routine.is_aggregate = name.starts_with(algebra::kAggregatePrefix);
-    if (routine.is_aggregate || name.starts_with(algebra::kFunctionPrefix))
-      routines[name.substr(name.find(' ') + 1)] = std::move(routine);
+  ShownRoutines all;
+  for (const std::string_view name : Lowerer::intrinsic_function_names())
+    add_intrinsic_routine(function_help(), name, all);
+  for (const std::string_view name : kSyntaxFunctions)
+    add_intrinsic_routine(function_help(), name, all).is_aggregate = name == "count";
+  for (const std::string_view name : functions::names()) all[name] = defined_function(name);
+  for (const algebra::ProcedureSignature* signature : built_ins) {
+    std::string_view name = signature->name;
+    const bool is_aggregate = name.starts_with(algebra::kAggregatePrefix);
+    if (!is_aggregate && !name.starts_with(algebra::kFunctionPrefix)) continue;
+    name.remove_prefix(name.find(' ') + 1);
+    all[name] = built_in_routine(*signature, help_of_routine(function_help(), name));
+    all[name].is_aggregate = is_aggregate;
   }
-  return routines;
+  return all;
 }
 
 ShownRoutines all_procedures(algebra::ProcedureSignatures built_ins, const auto& registered) {
-  ShownRoutines routines;
-  for (const std::string_view name : Lowerer::intrinsic_procedure_names()) routines[name] = {};
-  add_shown_procedures(built_ins, routines);
-  std::erase_if(routines, [](const auto& each) {
-    return each.first == "USE" || each.first.find(' ') != std::string_view::npos;
-  });
-  add_shown_procedures(registered, routines);
-  return routines;
+  ShownRoutines all;
+  for (const std::string_view name : Lowerer::intrinsic_procedure_names())
+    add_intrinsic_routine(procedure_help(), name, all);
+  for (const algebra::ProcedureSignature* signature : built_ins) {
+    const std::string_view name = signature->name;
+    if (name == "USE" || name.find(' ') != std::string_view::npos) continue;
+    all[name] = built_in_routine(*signature, help_of_routine(procedure_help(), name));
+  }
+  for (const auto& procedure : registered) {
+    all[procedure->name] =
+        declared_routine(*procedure, "Calls code that the embedding program has registered.");
+  }
+  return all;
 }
 
 /// A row of apoc.help() or gds.list().
