@@ -131,7 +131,7 @@ class Streams(GraphCase):
     def test_the_worker_of_the_manual(self):
         root = pathlib.Path(__file__).resolve().parents[3]
         page = (root / "docs/user/queries/jobs.md").read_text()
-        self.graph = self.graph.rename(self.folder / "graph")
+        self.graph = self.graph.rename(self.folder / "team.braid")
         self.submit()
         self.environment["PATH"] = f"{pathlib.Path(BRAID).parent}:{os.environ['PATH']}"
         script = re.search(r"```python\n(.*?)```", page, re.DOTALL)[1]
