@@ -19,6 +19,7 @@
 #include "clients/cli/groups.h"
 #include "clients/cli/help_text.h"
 #include "clients/cli/misspelling.h"
+#include "clients/cli/result_help.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/text/text.h"
 
@@ -157,8 +158,17 @@ std::string reached_command(const CLI::App& app) {
 }
 
 /// Of the command that the parser reached.
-std::string help_of(const CLI::App& program, const Commands& commands) {
-  if (!program.get_subcommands().empty()) return program.help();
+std::string help_of(CLI::App& program, const Commands& commands) {
+  if (!program.get_subcommands().empty()) {
+    CLI::App* app = &program;
+    while (!app->get_subcommands().empty()) app = app->get_subcommands().front();
+    const auto command = std::ranges::find(commands, reached_command(program), &Command::name);
+    const auto* const result = command == commands.end()
+                                   ? nullptr
+                                   : declared_result(without_alias(commands, *command).name);
+    if (result != nullptr) app->footer(result_help(*result) + '\n' + app->get_footer());
+    return program.help();
+  }
   return fmt::format(
       "{}\nUsage: braid COMMAND [GRAPH] [OPTIONS]\n       braid --help | --version\n\n{}\n{}\n",
       kProgramSummary, command_overview(commands), example_text(kProgramExamples));

@@ -300,12 +300,10 @@ Route command_route(const ops::Operation& command) {
   route.request = fields_of(command);
   route.has_extended_json = command.has_property_values;
   if (route.has_extended_json) route.request.push_back(extended_json_field());
-  if (streams || command.find(ops::kFormat.name) != nullptr) {
+  if (streams || command.find(ops::kFormat.name) != nullptr)
     route.response_types = {std::string(kNdjsonMedia), std::string(kBytesMedia)};
-    if (!streams)
-      route.response = {shape::list(shape::text("columns")), shape::list(shape::object("rows"))};
-  }
   route.operation = command.name;
+  route.has_declared_result = true;
   route.handle = [&command](Call& call) { return run_command(command, call); };
   return route;
 }

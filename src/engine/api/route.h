@@ -96,6 +96,8 @@ struct Route {
   /// The row of the table of operations that does the same, such as "branch merge". It supplies the
   /// admission of a write, and `actions` and `commit_owners` unless the route narrows them.
   std::string_view operation = {};
+  /// The response is the declared result of `operation`, in place of `response`.
+  bool has_declared_result = false;
   /// Answers through the call. The adapter turns a returned error into the response.
   Handler handle = {};
   /// Answers instead of `handle` if the caller is denied all of `actions`. The call has only the

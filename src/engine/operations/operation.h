@@ -17,6 +17,9 @@ namespace braid::ops {
 
 class Arguments;
 class Call;
+namespace returns {
+struct Declaration;
+}
 
 /// What an operation may do for a caller who is under a policy.
 struct Access {
@@ -71,6 +74,8 @@ struct Operation {
   /// A server admits it even while reads are overloaded.
   bool is_urgent = false;
 
+  /// What it returns, as results/ declares it under the name. Null for a group.
+  const returns::Declaration* result() const;
   /// Null if the operation does not declare the field.
   const Field* find(std::string_view field_name) const;
   /// The same by Field::spelled().

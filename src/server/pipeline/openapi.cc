@@ -8,6 +8,7 @@
 #include "base/util/ascii.h"
 #include "engine/api/fields.h"
 #include "engine/api/response.h"
+#include "engine/api/result_schema.h"
 #include "formats/json/json.h"
 #include "server/pipeline/error_response.h"
 
@@ -105,9 +106,10 @@ void add_request(const Route& route, Value::Object& operation) {
 
 Value::Object operation_of(const Route& route) {
   const bool has_json = !route.response.empty() || route.response_types.empty();
-  const auto success =
+  auto success =
       object({{"description", "Success"},
               {"content", content_of(has_json ? &route.response : nullptr, route.response_types)}});
+  if (route.has_declared_result) api::describe_result(route.operation, success);
   auto operation = object(
       {{"operationId", route.name},
        {"summary", route.summary},
@@ -144,8 +146,10 @@ Value::Object components() {
                                  {"in", "header"},
                                  {"name", "Signature"},
                                  {"description", "An HTTP message signature (RFC 9421)"}});
+  auto schemas = object({{"Error", object_schema(api::error_fields())}});
+  api::add_shared_schemas(schemas);
   return object({{"parameters", parameters},
-                 {"schemas", object({{"Error", object_schema(api::error_fields())}})},
+                 {"schemas", schemas},
                  {"responses", object({{"Error", error}})},
                  {"securitySchemes", object({{"bearer", bearer}, {"signature", signature}})}});
 }

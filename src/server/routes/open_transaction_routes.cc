@@ -233,6 +233,7 @@ Route as_transaction_step(Route route, const char* summary) {
   route.actions = {Action::kChange, Action::kRead};
   route.commit_owners = {"apply"};
   route.operation = {};
+  route.has_declared_result = false;
   std::erase_if(route.request,
                 [&](const Field& field) { return std::ranges::count(kOfCommit, field.name) > 0; });
   route.handle = [handle = route.handle](server::Call& call) {

@@ -2,6 +2,7 @@
 """Each operation has the same result, warnings and effects through every interface that offers it.
 
 Each interface has its own copy of one graph, and runs the steps of scenarios.py on it.
+The first interface's result must also have the members that the operation declares.
 interfaces_test.py ensures that the interfaces list the rows of the table of operations.
 """
 
@@ -10,6 +11,7 @@ import re
 import shutil
 import unittest
 
+import declared_results
 import scenarios
 from callers import CALLERS, Http, positional_fields
 from places import server_case, signing
@@ -160,6 +162,10 @@ class Run:
         if (first.error != fails or len(first.warnings) != warns
                 or any(last.get(member) != value for member, value in (has or {}).items())):
             raise AssertionError(f"step {self.steps}, {name} {fields}: {first}")
+        undeclared = declared_results.problems(
+            name, first.records, is_command=name in positional_fields(),
+            is_served=name in self.site.routes)
+        self.problems += [f"step {self.steps}, {name}: {text}" for text in undeclared]
         return first.records
 
     def compare(self, name, fields, actor, varies):
@@ -202,7 +208,7 @@ class Equivalence(RecordedCase):
         finally:
             site.server.stop()
         if run.problems:
-            self.fail("\n".join(["the interfaces differ from HTTP", *run.problems]))
+            self.fail("\n".join(["results differ from HTTP or their declarations", *run.problems]))
 
     def test_each_operation_is_the_same_through_each_interface(self):
         self.operations = set()
