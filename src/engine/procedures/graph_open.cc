@@ -9,6 +9,7 @@ namespace {
 
 bool add_procedures() noexcept {
   engine::extend_procedures(engine::operation_family);
+  cypher::derived_procedure_help = engine::operation_help;
   return true;
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/budget/budget.h"
 #include "base/env/memory_file_system.h"
@@ -279,6 +280,44 @@ Result<BoundCommand> bind_row(const ops::Operation& row, apoc::Routine& call,
   return out;
 }
 
+/// `marked` is a summary or the help of a field, which has no full stop.
+std::string cypher_sentence(std::string_view marked) {
+  std::string text = base::spell(marked, spell_in_cypher);
+  if (text.empty()) return text;
+  if (text.starts_with("Print ")) text.replace(0, text.find(' '), "Return");
+  text.front() = base::to_upper(text.front());
+  return text + '.';
+}
+
+std::string argument_text(const ops::Field& field) {
+  if (field.is_file()) return "The contents of the file, not its name.";
+  return cypher_sentence(field.description()) +
+         (field.is_required ? "" : " Pass null if an option takes its place.");
+}
+
+std::string option_keys_text(std::vector<std::string> keys) {
+  if (keys.empty()) return "It has no keys.";
+  const std::string last = keys.back();
+  keys.pop_back();
+  if (keys.empty()) return fmt::format("The only key is `{}`.", last);
+  return fmt::format("The keys are `{}` and `{}`.", fmt::join(keys, "`, `"), last);
+}
+
+cypher::RoutineHelp help_of_row(const ops::Operation& row) {
+  cypher::RoutineHelp help{procedure_name(row), cypher_sentence(row.summary)};
+  std::vector<std::string> keys;
+  for (const api::Field& offered : procedure_fields(row)) {
+    const ops::Field field = row.named(offered.name);
+    if (is_argument(field)) {
+      help.arguments.push_back({.name = offered.name, .description = argument_text(field)});
+    } else {
+      keys.push_back(offered.name);
+    }
+  }
+  help.arguments.push_back({.name = "options", .description = option_keys_text(std::move(keys))});
+  return help;
+}
+
 ProcedureFamily derive_procedures() {
   ProcedureFamily all = request_family();
   all.readers.push_back(merge_preview_procedure());
@@ -313,6 +352,14 @@ ProcedureFamily derive_procedures() {
 }
 
 }  // namespace
+
+std::vector<cypher::RoutineHelp> operation_help() {
+  std::vector<cypher::RoutineHelp> all;
+  for (const ops::Operation& row : ops::all_operations()) {
+    if (ops::is_offered(row, &ops::Omissions::cypher)) all.push_back(help_of_row(row));
+  }
+  return all;
+}
 
 const ProcedureFamily& operation_family() {
   static const ProcedureFamily kAll = derive_procedures();

@@ -7,6 +7,7 @@
 
 #include "braid/merge.h"
 #include "engine/statements/procedures/graph_procedure.h"
+#include "query/lang/cypher/help/routine_help.h"
 
 namespace braid::engine {
 
@@ -27,5 +28,7 @@ CommandProcedure merge_procedure();
 ProcedureFamily request_family();
 /// These, and a procedure for each other row that Cypher offers.
 const ProcedureFamily& operation_family();
+/// For each row that Cypher offers. An entry in query/lang/cypher/help takes precedence.
+std::vector<cypher::RoutineHelp> operation_help();
 
 }  // namespace braid::engine
