@@ -171,8 +171,8 @@ class alignas(kCacheLineBytes) Part {
       return true;
     }
     const WriteMode mode = options_->mode_of(write.ordinal);
-    if (mode == WriteMode::append) return exists_already(write, change.row.id);
     BRAID_ASSIGN(const StoredRow stored, stored_->image().read(table, *pointer));
+    if (mode == WriteMode::append) return exists_already(write, change.row.id, &stored.row);
     RowNote note;
     if (stored_->image().notes_assignments(*write.type))
       note = note_of_load(write, mode, stored.row, change.row);
@@ -458,17 +458,16 @@ bool same_values(const RowImage& left, const RowImage& right) {
 
 Error other_ends(const RowWrite& write, const RowImage& stored) {
   return row_error(ErrorCode::key_conflict,
-                   fmt::format("{} \"{}\" already joins \"{}\" to \"{}\"", write.type->name,
-                               stored.id, stored.src, stored.dst),
+                   fmt::format("{} already joins \"{}\" to \"{}\"",
+                               cited_row(*write.type, stored.id, &stored), stored.src, stored.dst),
                    *write.type, write.ordinal, stored.id)
       .with("remedy",
             "give the edge an id of its own, or move it by loading with <mode replace>"_refs);
 }
 
-Error exists_already(const RowWrite& write, std::string_view id) {
-  return row_error(ErrorCode::key_conflict,
-                   fmt::format("{} \"{}\" exists already", write.type->name, id), *write.type,
-                   write.ordinal, id);
+Error exists_already(const RowWrite& write, std::string_view id, const RowImage* stored) {
+  return row_error(ErrorCode::key_conflict, cited_row(*write.type, id, stored) + " exists already",
+                   *write.type, write.ordinal, id);
 }
 
 Result<std::string> id_of(RowWrite write) {
@@ -478,9 +477,8 @@ Result<std::string> id_of(RowWrite write) {
 }
 
 Error occurs_twice(const schema::RecordType& type, std::string_view id, std::size_t ordinal) {
-  return row_error(ErrorCode::key_conflict,
-                   fmt::format("{} \"{}\" occurs twice in this load", type.name, id), type, ordinal,
-                   id)
+  return row_error(ErrorCode::key_conflict, cited_row(type, id) + " occurs twice in this load",
+                   type, ordinal, id)
       .with("remedy",
             type.is_schemaless
                 ? "give each row once; all labels share one set of ids, so tables with overlapping "

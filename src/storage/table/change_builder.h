@@ -165,8 +165,8 @@ Status check_assigned(const schema::RecordType& type, std::size_t property, cons
 bool same_values(const RowImage& left, const RowImage& right);
 /// `key_conflict`: an edge cannot be moved to other ends.
 Error other_ends(const RowWrite& write, const RowImage& stored);
-/// `key_conflict`: the row is there.
-Error exists_already(const RowWrite& write, std::string_view id);
+/// `key_conflict`: the row is there. Pass `stored` only if the caller may read it.
+Error exists_already(const RowWrite& write, std::string_view id, const RowImage* stored = nullptr);
 /// The id that a row comes to have; errors as of build_changes().
 Result<std::string> id_of(RowWrite write);
 /// `key_conflict`: the row's id is one of an earlier row of the same load.

@@ -19,8 +19,8 @@ namespace braid::table {
 namespace {
 
 Error no_row_to_update(const schema::RecordType& type, std::string_view id) {
-  return row_error(ErrorCode::not_found, fmt::format("there is no {} \"{}\"", type.name, id), type,
-                   kNoOrdinal, id);
+  return row_error(ErrorCode::not_found, "there is no " + cited_row(type, id), type, kNoOrdinal,
+                   id);
 }
 
 /// `members` ascend by name, as do those of the object.

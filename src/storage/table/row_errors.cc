@@ -49,7 +49,7 @@ Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, st
                        std::string_view which) {
   Error error =
       row_violation("endpoint",
-                    fmt::format("there is no {} \"{}\" for the edge {} to {}", node_type.name, id,
+                    fmt::format("there is no {} for the edge {} to {}", cited_row(node_type, id),
                                 shown_type_name(edge.type, edge.change.row),
                                 which == "from" ? "leave" : "reach"),
                     edge)
@@ -69,8 +69,8 @@ Error removed_endpoint(const schema::Schema& schema, const schema::EdgeType& typ
   const schema::NodeType& node_type = is_source ? schema.from_type(type) : schema.to_type(type);
   const std::string& node = is_source ? edge.src : edge.dst;
   return row_error(ErrorCode::constraint_violation,
-                   fmt::format("{} \"{}\" would go while the {} \"{}\" ends there", node_type.name,
-                               node, shown_type_name(type, edge), edge.id),
+                   fmt::format("{} would go while the {} \"{}\" ends there",
+                               cited_row(node_type, node), shown_type_name(type, edge), edge.id),
                    type, kNoOrdinal, edge.id)
       .with("constraint", "endpoint")
       .with("field", is_source ? "from" : "to")

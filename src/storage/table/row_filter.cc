@@ -147,9 +147,8 @@ Status check_row_security(const Image& image, const RowRef& row) {
   if (row.change.kind != ChangeKind::insert) return Unit{};
   BRAID_ASSIGN(const bool is_taken, image.hides(row.type.id, written.id));
   if (!is_taken) return Unit{};
-  return row_error(ErrorCode::key_conflict,
-                   fmt::format("{} \"{}\" exists already", row.type.name, written.id), row.type,
-                   row.ordinal, written.id);
+  return row_error(ErrorCode::key_conflict, cited_row(row.type, written.id) + " exists already",
+                   row.type, row.ordinal, written.id);
 }
 
 std::string newly_ruled_labels(const Image& image, TableId table, const RowImage* before,

@@ -67,7 +67,8 @@ Status RowScreen::accept(RowWrite& write, UnknownEndpoints unknown, Provisional&
     BRAID_ASSIGN(stored, stored_row(type.id, id));
   }
   if (stored) {
-    if (options_.mode == WriteMode::append) return with_key_value(exists_already(write, id), type);
+    if (options_.mode == WriteMode::append)
+      return with_key_value(exists_already(write, id, &stored->row), type);
     BRAID_TRY(lay_over(write, options_.mode, *stored, row.change));
   } else if (type.is_schemaless) {
     complete_schemaless_row(row.change.row, nullptr);

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/document.h"
 #include "storage/schema/schemaless.h"
 
@@ -47,6 +48,22 @@ std::string shown_type_name(const schema::RecordType& type, const RowImage& row)
   for (const std::string& name : labels_or_type(row))
     joined.append(joined.empty() ? "" : ":").append(name);
   return joined;
+}
+
+std::string cited_row(const schema::RecordType& type, std::string_view id, const RowImage* row) {
+  const auto cite = [](std::string name, std::string_view key) {
+    return name.append(" \"").append(key).append("\"");
+  };
+  if (!type.is_schemaless) return cite(type.name, id);
+  if (const std::size_t colon = id.find(':'); id.starts_with('~') && colon != id.npos) {
+    const std::string label(id.substr(1, colon - 1));
+    const std::string_view key = id.substr(colon + 1);
+    // A composite key is a JSON array, which has its own quotes.
+    if (row == nullptr || has_label_or_type(*row, {&label, 1}))
+      return key.starts_with("[\"") ? label + ' ' + std::string(key) : cite(label, key);
+  }
+  const std::string labels = row != nullptr ? shown_type_name(type, *row) : std::string();
+  return cite(labels.empty() ? base::lower_case(type.name) : labels, id);
 }
 
 void complete_schemaless_row(RowImage& row, const RowImage* stored) {

@@ -21,6 +21,11 @@ const Value::Object& schemaless_properties(const RowImage& row);
 
 /// The name of the row's type; in a schemaless graph, labels_or_type() joined by ":".
 std::string shown_type_name(const schema::RecordType& type, const RowImage& row);
+/// How a message names a row: `Person "ann"`. In a schemaless graph, the name comes from the labels
+/// of `row`, which may be null, or from the ID space that inference gave the id. Otherwise it is
+/// "node" or "edge".
+std::string cited_row(const schema::RecordType& type, std::string_view id,
+                      const RowImage* row = nullptr);
 
 /// Turns a row of a load into the row to store. Labels and properties that only `stored` has are
 /// added, if it is given. Null properties are removed.

@@ -11,6 +11,7 @@
 #include "storage/table/edge_tables.h"
 #include "storage/table/effects.h"
 #include "storage/table/named_constraints.h"
+#include "storage/table/schemaless_row.h"
 #include "txn/history/diff_candidates.h"
 #include "txn/merge/merged_rows.h"
 
@@ -237,9 +238,9 @@ Violation endpoint_violation(const schema::Schema& schema, const schema::EdgeTyp
                              const std::string& id, state::Direction end, const std::string& node) {
   const bool is_source = end == Direction::kOut;
   Violation violation{Violation::Kind::kEndpoint, "endpoint", {&type, true}, id};
-  violation.message =
-      fmt::format("the {} of the edge, {} \"{}\", does not exist", is_source ? "source" : "target",
-                  (is_source ? schema.from_type(type) : schema.to_type(type)).name, node);
+  violation.message = fmt::format(
+      "the {} of the edge, {}, does not exist", is_source ? "source" : "target",
+      table::cited_row(is_source ? schema.from_type(type) : schema.to_type(type), node));
   return violation;
 }
 

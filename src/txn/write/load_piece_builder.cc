@@ -165,7 +165,8 @@ Result<bool> PieceBuilder::make_change(const table::StoredRow* stored) {
   BRAID_TRY(table::make_row(write_, change_.row));
   bool differs = true;
   if (stored != nullptr) {
-    if (mode == table::WriteMode::append) return table::exists_already(write_, change_.row.id);
+    if (mode == table::WriteMode::append)
+      return table::exists_already(write_, change_.row.id, &stored->row);
     table::RowNote note;
     if (plan_.image.notes_assignments(type_))
       note = table::note_of_load(write_, mode, stored->row, change_.row);

@@ -295,6 +295,18 @@ class Reading(LaterCase):
             with self.subTest(options=options, later=later):
                 self.check("items.csv", first, options, later, expected)
 
+    def test_an_error_names_the_label_and_the_key_of_a_schemaless_row(self):
+        self.init(SHOP | {"products.csv": "id,name 7,Nut 12,Bolt"}, "--schemaless")
+        for name, label in ("customers.csv", "Customer"), ("products.csv", "Product"):
+            self.assertIn(f'{label} "7" exists already',
+                          self.load({name: "id,name 7,New"}, fails=True))
+        self.assertIn('node "30" occurs twice',
+                      self.load({"customers.csv": "id,name 30,Cy 30,Di"}, fails=True))
+        self.init({"pairs.csv": "a,b,v 1,2,x 1,3,x 2,2,y 2,3,y"}, "--id-column", "a,b",
+                  "--schemaless")
+        self.assertIn('Pair ["1","2"] exists already',
+                      self.load({"pairs.csv": "a,b,v 1,2,z"}, fails=True))
+
     def test_findings_are_kept(self):
         for first, later, expected in (
                 ("id;x 1;9,5", "id;x 3;1.500", "1500"),
