@@ -307,6 +307,12 @@ class Reading(LaterCase):
         self.assertIn('Pair ["1","2"] exists already',
                       self.load({"pairs.csv": "a,b,v 1,2,z"}, fails=True))
 
+    def test_a_header_of_planned_columns_is_not_doubted(self):
+        self.init({"people.csv": "slug,name,role ann,Ann,a bob,Bob,b"}, "--schemaless")
+        said = self.load({"roles.csv": "slug,role bob,c"}, "--type", "Person", "--mode", "merge")
+        self.assertNotIn("header", said)
+        self.assertEqual(self.rows("MATCH (p:Person {slug: 'bob'}) RETURN p.role"), "c")
+
     def test_findings_are_kept(self):
         for first, later, expected in (
                 ("id;x 1;9,5", "id;x 3;1.500", "1500"),

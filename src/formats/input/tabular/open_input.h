@@ -45,6 +45,8 @@ struct Reading {
   bool has_both_marks = false;
   /// As InputOptions::rename, which gets them only after the table is open.
   std::vector<std::pair<std::string, std::string>> rename = {};
+  /// The columns that the plan gives a type.
+  std::vector<std::string> typed_columns = {};
 };
 
 struct Input {

@@ -358,10 +358,23 @@ class LayoutDetector {
     return may_be_header && above.values == 0 ? first - 1 : first;
   }
 
+  bool has_only_planned_names(const SampledRow& row) const {
+    std::set<std::string> names;
+    for (const std::string& name : input_.planned.typed_columns)
+      names.insert(comparable_name(name));
+    Splitter splitter(row.text, layout_.dialect);
+    SplitRow split;
+    std::vector<Cell> cells;
+    return splitter.next(split, cells) && std::ranges::all_of(cells, [&](const Cell& cell) {
+             return names.contains(comparable_name(cell.text));
+           });
+  }
+
   /// Unknown column names are usually an error, but the endpoints of edges may have any names.
   bool may_be_first_edge(const SampledRow& row) const {
     const bool may_be_triple = row.fields == 3 && base::is_blank(trial_.delimiter);
     if ((row.fields != 2 && !may_be_triple) || trial_.rows.back().values > 0) return false;
+    if (has_only_planned_names(row)) return false;
     if (is_usual_column_name(row.text.substr(row.text.rfind(trial_.delimiter) + 1))) return false;
     const std::string first = comparable_name(row.text.substr(0, row.text.find(trial_.delimiter)));
     return !base::is_one_of(first, {"name", "key", "source", "start"}) && !is_source_name(first);
