@@ -313,6 +313,16 @@ class Reading(LaterCase):
         self.assertNotIn("header", said)
         self.assertEqual(self.rows("MATCH (p:Person {slug: 'bob'}) RETURN p.role"), "c")
 
+    def test_inference_warns_once_of_the_layout_that_it_guesses(self):
+        for files, warning in (
+                ({"sales.csv": "Sales in January\n\nid;amount\n1;2\n2;3\n"}, "skipped 1 title"),
+                ({"links.edges": "# Graph\n1 2\n2 3\n"}, "skipped the comments"),
+                ({"book.xlsx": {"Data": sheet(["Report"], ["id", "x", "y"], [1, 2, 3])}},
+                 "skipped 1 title"),
+                ({"items.csv": "a,b;c x,y;z u,v;w"}, "several delimiters fit")):
+            for _ in self.both(files):
+                self.assertEqual(self.said.count(warning), 1, self.said)
+
     def test_findings_are_kept(self):
         for first, later, expected in (
                 ("id;x 1;9,5", "id;x 3;1.500", "1500"),

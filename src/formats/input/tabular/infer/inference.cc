@@ -210,11 +210,25 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   return Unit{};
 }
 
+/// Whether a new plan records the title rows or the delimiter that the warning is about.
+bool is_about_recorded_layout(const Survey& survey, const LoadWarning& warning) {
+  return std::ranges::any_of(survey.types, [&](const TypeSurvey& type) {
+    if (type.plan != nullptr || type.tables.empty()) return false;
+    const TableSurvey& table = survey.table_of(type);
+    if (table.name != warning.file || !table.found.is_csv) return false;
+    const CsvOptions& found = table.found.csv;
+    return (warning.kind == "title_rows" && found.skip_lines.value_or(0) > 0) ||
+           (warning.kind == "delimiter" && found.delimiter != 0 && found.delimiter != ',');
+  });
+}
+
 /// The load of a plan is told what these warnings doubt, so it does not repeat them.
-void keep_settled_warnings(SchemaProposal& proposal) {
+void keep_settled_warnings(Survey& survey) {
+  SchemaProposal& proposal = survey.proposal;
   std::erase_if(proposal.input_warnings, [&](const LoadWarning& warning) {
     const bool is_settled =
-        is_one_of(warning.kind, {"header", "no_header", "skipped_table", "missing_column"});
+        is_one_of(warning.kind, {"header", "no_header", "skipped_table", "missing_column"}) ||
+        is_about_recorded_layout(survey, warning);
     if (is_settled) proposal.warnings.push_back(warning);
     return is_settled;
   });
@@ -242,7 +256,7 @@ Result<SchemaProposal> run_passes(std::size_t count, const SourceOpener& open,
     context.hold = Context().hold;  // a further pass needs the same memory
     BRAID_TRY(decide(survey, context.stored));
     if (std::exchange(revisions.is_pending, false)) continue;
-    keep_settled_warnings(survey.proposal);
+    keep_settled_warnings(survey);
     for (auto* const list : {&survey.proposal.warnings, &survey.proposal.input_warnings})
       std::ranges::transform(*list, list->begin(), load::published);
     return std::move(survey.proposal);
