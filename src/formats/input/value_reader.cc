@@ -399,7 +399,8 @@ std::optional<ValueProblem> read_present(JsonCursor& cursor, const PropertyType&
   if (type.shape == Shape::enumeration) {
     const auto& names = type.enum_values;
     if (!std::binary_search(names.begin(), names.end(), *out.as<std::string>())) {
-      return problem({.message = "found another string"}, columnar::to_string(type), token);
+      return problem({.message = "found \"" + base::excerpt(*out.as<std::string>()) + '"'},
+                     columnar::to_string(type), token);
     }
   }
   return std::nullopt;

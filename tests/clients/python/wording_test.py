@@ -68,6 +68,17 @@ class CallTest(LocalCase):
         self.assertIn("--skip-column", error.response["details"]["remedy"])
         self.assertEqual(self.graph.load(path, "Person", skip_column="--header").nodes_inserted, 1)
 
+    def test_a_refused_value_is_shown(self):
+        graph = self.enterContext(braid.init(":memory:", "node P { role: enum(a, b), n: I32? }"))
+        for name, text in ("p.csv", "role\npilot\n"), ("p.jsonl", '{"role": "pilot"}\n'):
+            (self.folder / name).write_text(text)
+            error = self.fails(braid.Error, graph.load, self.folder / name, "P")
+            self.assertIn('found "pilot"', str(error))
+        for row, shown in ({"role": "pilot"}, '"pilot"'), ({"role": "a", "n": 1.5}, "1.5"):
+            error = self.fails(braid.Error, graph.execute, "CREATE (p:P) SET p = $row",
+                               {"row": row})
+            self.assertEqual(error.details["value"], shown)
+
     def test_a_warning_names_the_argument_and_the_caller(self):
         path = self.folder / "my --type file.csv"
         path.write_text("n,day\n1,01.02.2020\n")

@@ -224,7 +224,7 @@ class CellConverter {
     if (std::count_if(names.begin(), names.end(), matches) == 1)
       return store(*std::find_if(names.begin(), names.end(), matches), out);
     if (text.empty()) return store({}, out);
-    return Refusal{.message = "found another string",
+    return Refusal{.message = "found \"" + base::excerpt(text) + '"',
                    .remedy = is_missing_word(text)
                                  ? "if it means a missing value, name it with <null>"_refs
                                  : ""};

@@ -5,8 +5,10 @@
 
 #include <fmt/format.h>
 
+#include "base/util/quoting.h"
 #include "base/value/number.h"
 #include "base/value/value_codec.h"
+#include "base/value/value_text.h"
 #include "query/datum/convert.h"
 #include "query/plan/stored_time.h"
 
@@ -31,6 +33,12 @@ std::string_view remedy_for(const Datum& value, columnar::ScalarKind kind) {
   if (kind == columnar::ScalarKind::date) return "; convert it with date()";
   if (kind != columnar::ScalarKind::date_time || value.is(Type::date_time)) return "";
   return "; convert it with datetime()";
+}
+
+Error with_value(const Error& error, const Value& value) {
+  std::string text;
+  columnar::append_json(text, value);
+  return error.with("value", base::excerpt(text));
 }
 
 }  // namespace
@@ -67,9 +75,10 @@ Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std:
                datum::to_value(is_instant ? in_utc(value) : value,
                                [&](const Datum&) -> Result<Value> { return refusal(); }));
   std::optional<Value> stored = columnar::stored_as(given, declared);
-  if (!stored) return refusal();
+  if (!stored) return with_value(refusal(), given);
   if (const Status fits = columnar::check_value(declared, *stored); !fits) {
-    return fits.error().code() == ErrorCode::type_error ? refusal() : fits.error();
+    return fits.error().code() == ErrorCode::type_error ? with_value(refusal(), given)
+                                                        : fits.error();
   }
   return *std::move(stored);
 }
