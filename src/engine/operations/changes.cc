@@ -373,7 +373,8 @@ std::string combined_text(const MergeResult& result) {
     const std::string name = printable(type_text(each.type) + "." + each.property);
     out += each.rule.empty()
                ? fmt::format(
-                     "{}: both sides set the same number, which counts once; a counter needs the "
+                     "{}: both sides set the same number, which counts once; if it is a counter, "
+                     "it needs the "
                      "merge rule sum; rows: {}\n",
                      name, each.rows)
                : fmt::format("{}: combined by {}; rows: {}\n", name, each.rule, each.rows);

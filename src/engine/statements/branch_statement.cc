@@ -163,10 +163,10 @@ Value conflicts_cell(const MergeResult& plan) {
 StatementResult with_merge_warnings(StatementResult done, const MergeResult& merged) {
   for (const CombinedProperty& each : merged.combined) {
     if (!each.rule.empty()) continue;
-    done.returned.warnings.push_back(
-        fmt::format("both sides set {}.{} to the same number, which counts once; a counter needs "
-                    "the merge rule sum",
-                    each.type, each.property));
+    done.returned.warnings.push_back(fmt::format(
+        "both sides set {}.{} to the same number, which counts once; if it is a counter, it needs "
+        "the merge rule sum",
+        each.type, each.property));
   }
   done.returned.warnings.insert(done.returned.warnings.end(), merged.warnings.begin(),
                                 merged.warnings.end());

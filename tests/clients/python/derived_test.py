@@ -185,7 +185,7 @@ class Ids(BranchesCase):
         one, _ = self.start("CREATE (:P {n: 1})")
         for graph in (self.graph, one):
             graph.execute("MATCH (p) SET p.n = p.n + 1")
-        with self.assertWarnsRegex(Warning, "P.n to the same number"):
+        with self.assertWarnsRegex(Warning, "P.n to the same number.*if it is a counter"):
             self.graph.execute("CALL braid.branch.merge('one')")
 
     def test_without_branches_rows_keep_the_order_of_creation(self):
