@@ -59,8 +59,11 @@ functions::TypeSet families_of(functions::TypeSet types) {
 }
 
 std::string probed_property_text(const ProbedProperty& property) {
+  const ProbedElement& owner = property.owner;
+  const std::string unnamed = owner.is_edge ? "the edges" : "the nodes";
   return fmt::format("{} {} of {}", property.is_list ? "the elements of" : "the property",
-                     base::in_backticks(property.name), property.owner.pattern());
+                     base::in_backticks(property.name),
+                     owner.names.empty() ? unnamed : owner.pattern());
 }
 
 /// The latest outcome of each probe on one graph.

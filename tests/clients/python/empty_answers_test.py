@@ -111,6 +111,10 @@ class Typed(BothKinds, FolderCase):
 class Schemaless(BothKinds, FolderCase):
     schema = None
 
+    def test_an_element_without_a_label_or_type_is_named_in_words(self):
+        self.check("MATCH (n) WHERE n.id = '7' RETURN n", "the property `id` of the nodes: ")
+        self.check("MATCH ()-[e]->() WHERE e.n = '1' RETURN e", "the property `n` of the edges: ")
+
     def test_the_warning_follows_each_version(self):
         for text, expected, witness in [
                 ("MATCH (c:Customer {id: 1})-[:By]->(:Order) RETURN c", ARROW,
