@@ -311,6 +311,16 @@ class InsertOrReplace(SqlCase):
                       SELECT id, '{"n": 5}' FROM edges""")
         self.assertEqual(self.cypher("MATCH (a:A)-[r:R]->(b:B) RETURN a.n, r.n, b.n"), [(4, 5, 3)])
 
+    def test_the_table_of_a_label_is_read_only(self) -> None:
+        self.create()
+        self.graph.mutate("CREATE (:A {n: 1})-[:R]->(:A)")
+        for text, advice in (("UPDATE a SET n = 2", "(?s)read-only.*the table nodes"),
+                             ("INSERT INTO A (n) VALUES (2)", "(?s)read-only.*the table nodes"),
+                             ("DELETE FROM R", "(?s)read-only.*the table edges"),
+                             ("DELETE FROM B", "there is no table B")):
+            with self.subTest(text), self.assertRaisesRegex(braid.NotFoundError, advice):
+                self.write(text)
+
     def test_a_plain_insert_of_an_existing_id_conflicts(self) -> None:
         self.create()
         self.graph.mutate("CREATE (:A)-[:R]->(:A)")

@@ -171,7 +171,28 @@ struct SqlWrite {
     if (!is_graph && !has_mutex) return ask_for_mutex();
     if (!is_graph && !sources.graph_access) sources.tables.clear();
     BRAID_TRY(add_own_tables(head, sources, !is_graph));
-    return is_graph ? commit_graph(head, sources) : commit_catalog(sources);
+    if (is_graph) return commit_graph(head, sources);
+    Result<StatementResult> result = commit_catalog(sources);
+    if (result || result.error().code() != ErrorCode::not_found) return result;
+    return explain_missing_table(head, sources, result.error());
+  }
+
+  /// A query can name a label or an edge type as a table, but a write cannot.
+  Error explain_missing_table(const SnapshotCore& head, const Sources& sources,
+                              const Error& error) const {
+    if (!head.image().schema().is_schemaless() || !sources.graph_access || target.empty() ||
+        find_named(sources.tables, target) != nullptr)
+      return error;
+    const datum::Budget budget(limits.machine.clock, limits.budget);
+    const auto found = label_tables(
+        head.source(), [&](const std::string& name) { return base::same_name(name, target); },
+        [&] { return budget.poll(); });
+    if (!found || found->empty()) return error;
+    const bool is_edge = found->front().is_edge;
+    return Error(ErrorCode::not_found, target + (is_edge ? " is an edge type" : " is a label") +
+                                           ", and its table is read-only")
+        .with("remedy", is_edge ? "write to the table edges, or use Cypher"
+                                : "write to the table nodes, or use Cypher");
   }
 
   Result<table::BuiltChanges> build(const Sources& at_head, const table::Image& image,
