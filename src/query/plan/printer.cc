@@ -295,7 +295,9 @@ std::vector<PlanStep> plan_steps(const Statement& statement, const schema::Schem
     if (annotate) annotate(op, step);
     if (is_restricted) return;
     step.estimated_rows = op.estimated_rows;
-    step.text += fmt::format("{}(about {:.3g} rows)", annotate ? " " : "", op.estimated_rows);
+    // A fraction of a row is not rounded down to 0.
+    const double rows = op.estimated_rows > 0 ? std::max(op.estimated_rows, 1.0) : 0.0;
+    step.text += fmt::format("{}(about {:.0f} rows)", annotate ? " " : "", rows);
   };
   std::vector<PlanStep> steps;
   PlanPrinter(statement, schema, add_figures).add(statement.relation, steps);

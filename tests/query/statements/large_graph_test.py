@@ -142,7 +142,7 @@ class LargeGraph(GraphCase):
         for condition in ("i.price > 8e5", "i.colour = 'red'", "i.size IS NULL", "i.size = 7"):
             plan = self.profile(f"MATCH (i:Item) WHERE {condition} RETURN count(*)")
             actual, estimate = re.search(r"filter .* (\d+) rows in .*about (\S+)", plan).groups()
-            self.assertTrue(1 / 3 < float(estimate) / int(actual) < 3, plan)
+            self.assertTrue(1 / 3 < int(estimate) / int(actual) < 3, plan)
 
 
 if __name__ == "__main__":
