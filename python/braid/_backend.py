@@ -79,9 +79,13 @@ def given(**fields: Any) -> Options:
     return {name: value for name, value in fields.items() if value is not None}
 
 
-def milliseconds(seconds: float) -> int:
-    if not 0 <= seconds < math.inf:
-        raise InvalidError(f"{seconds} is not a number of seconds")
+def milliseconds(seconds: float, argument: str) -> int:
+    try:
+        is_valid = 0 <= seconds < math.inf
+    except TypeError:
+        raise TypeError(f"{argument} must be a number of seconds, not {seconds!r}") from None
+    if not is_valid:
+        raise InvalidError(f"{argument} must be a number of seconds from 0, not {seconds}")
     return math.ceil(seconds * 1000)
 
 

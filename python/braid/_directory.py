@@ -112,7 +112,7 @@ def find(path: str, schema: str | None, options: Options, wait: float,
         if settled is not None and "://" not in path:
             left = min(left, _LOCK_SLICE_SECONDS)
         try:
-            return Local(path, schema, {**options, "wait_ms": milliseconds(left)})
+            return Local(path, schema, {**options, "wait_ms": milliseconds(left, "wait")})
         except errors.LockedError as error:
             locked = error.with_traceback(None)
 

@@ -71,6 +71,14 @@ def _deliberate(choice: Any, conflict: Conflict) -> Any:
     return choice
 
 
+def _search_vector(vector: Iterable[float]) -> list[float]:
+    try:
+        return list(map(float, vector))
+    except (TypeError, ValueError) as error:
+        kind = TypeError if isinstance(error, TypeError) else ValueError
+        raise kind(f"vector must be a sequence of numbers: {error}") from error
+
+
 class WorkItem:
     """One attempt at a work item, which `Graph.work` passes to its handler.
 
@@ -121,7 +129,8 @@ class WorkItem:
         Args:
             seconds: The time until it may be claimed again.
         """
-        self._target.command("work defer", delay=f"{milliseconds(seconds)}ms", **self._ticket)
+        delay = milliseconds(seconds, "seconds")
+        self._target.command("work defer", delay=f"{delay}ms", **self._ticket)
 
     def __repr__(self) -> str:
         return f"WorkItem(id={self.id!r}, payload={self.payload!r}, attempt={self.attempt})"
@@ -438,7 +447,7 @@ class Graph:
             raise errors.InvalidError("the vector of a search must have one dimension",
                                       remedy="pass one row of the array, such as vector[0]")
         fields = given(type=type, text=text, text_property=text_property, limit=limit, where=where,
-                       vector=None if vector is None else list(map(float, vector)),
+                       vector=None if vector is None else _search_vector(vector),
                        vector_property=vector_property, branch=self.branch, snapshot=self._at,
                        width=width, typed_values=True, **options)
         return Rows(self._backend.call("search", fields).value, self._schema)._warned()
@@ -823,8 +832,9 @@ class Graph:
         """
         return str(self._command(
             "work/submit", self._write({"key": key}), queue=queue, payload=payload, id=id,
-            priority=priority, depends_on=list(depends_on), delay=f"{milliseconds(delay)}ms",
-            max_attempts=max_attempts, backoff=f"{milliseconds(backoff)}ms", tenant=tenant,
+            priority=priority, depends_on=list(depends_on),
+            delay=f"{milliseconds(delay, 'delay')}ms", max_attempts=max_attempts,
+            backoff=f"{milliseconds(backoff, 'backoff')}ms", tenant=tenant,
             **options)["id"])
 
     def work(self, queue: str, handler: Callable[[WorkItem], object], *, drain: bool = False,

@@ -50,7 +50,7 @@ def _user() -> str:
 def _storage(path: str, schema: str | None, options: Options, wait: float | None) -> Graph:
     """A stated `wait` is for the write lock, so it does not accept another program's graph."""
     seconds = WAIT_SECONDS if wait is None else wait
-    options = {**options, "wait_ms": milliseconds(seconds)}
+    options = {**options, "wait_ms": milliseconds(seconds, "wait")}
     if options.get("read_only"):
         return Graph(Local(path, None, options))
     actor = options["actor"] = options["actor"] or _user()

@@ -168,7 +168,7 @@ def serve(location: str | os.PathLike[str] | None = None, *, actor: str | None =
             has not ended after `wait`.
         UnsupportedError: The location is a URL.
     """
-    wait = milliseconds(wait) / 1000
+    wait = milliseconds(wait, "wait") / 1000
     path = ":memory:" if location is None else os.path.expanduser(os.fsdecode(location))
     if not path or "\0" in path:
         raise errors.InvalidError("the location is empty or contains a NUL character",

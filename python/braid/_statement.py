@@ -12,7 +12,7 @@ from ._view import View
 
 
 def limits(timeout: float | None, max_memory: int | None) -> Options:
-    return {"timeout_ms": None if timeout is None else max(milliseconds(timeout), 1),
+    return {"timeout_ms": None if timeout is None else max(milliseconds(timeout, "timeout"), 1),
             "max_memory_bytes": max_memory}
 
 

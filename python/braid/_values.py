@@ -205,7 +205,7 @@ def _from_numpy_time(value: Any) -> Any:
     if unit in ("Y", "M", "W", "D"):
         return Temporal("duration", f"P{count}{unit}")
     if unit not in _UNIT_NANOSECONDS:
-        raise TypeCheckError(f"Braid has no type for a {value.dtype}",
+        raise TypeCheckError(f"Braid has no type for NumPy's {value.dtype}",
                              remedy="give it a unit from years to nanoseconds")
     seconds, fraction = divmod(abs(count) * _UNIT_NANOSECONDS[unit], 10**9)
     return Temporal("duration", f"PT{'-' * (count < 0)}{seconds}.{fraction:09}S")
@@ -324,5 +324,5 @@ def simplify(value: Any) -> tuple[int, Any]:
     if hasattr(value, "__arrow_c_stream__"):  # a repeated call would find it empty
         raise TypeCheckError("a parameter cannot be an Arrow stream",
                              remedy="pass pyarrow.table(stream), or load() it")
-    raise TypeCheckError(f"Braid has no type for a {type(value).__name__}",
+    raise TypeCheckError(f"Braid has no type for a value of the class {type(value).__name__}",
                          remedy="convert it to a number, str, bytes, date, list or dict")

@@ -54,7 +54,7 @@ class Worker(Generic[_Item]):
     def __init__(self, make_item: Callable[[str, Options], _Item], backend: Backend,
                  fields: Options, lease: float, stop: threading.Event) -> None:
         self._make_item, self._backend, self._lease, self._stop = make_item, backend, lease, stop
-        self._fields = {**fields, "lease": f"{milliseconds(lease)}ms"}
+        self._fields = {**fields, "lease": f"{milliseconds(lease, 'lease')}ms"}
         self._report = WorkReport()
 
     def _step(self, step: str, attempt: Options | None, stopping: bool = False) -> Any:

@@ -79,6 +79,18 @@ class CallTest(LocalCase):
                                {"row": row})
             self.assertEqual(error.details["value"], shown)
 
+    def test_a_wrong_argument_is_named(self):
+        run, search = self.graph.execute, self.graph.search
+        for kind, text, call in (
+                (TypeError, "^timeout must", lambda: run("RETURN 1", timeout="x")),
+                (braid.InvalidError, "^timeout must", lambda: run("RETURN 1", timeout=-1)),
+                (ValueError, "^vector must", lambda: search("Person", vector=["a"])),
+                (TypeError, "^vector must", lambda: search("Person", vector=[None])),
+                (braid.TypeCheckError, "the class object",
+                 lambda: run("RETURN $a", {"a": object()}))):
+            with self.subTest(text), self.assertRaisesRegex(kind, text):
+                call()
+
     def test_a_warning_names_the_argument_and_the_caller(self):
         path = self.folder / "my --type file.csv"
         path.write_text("n,day\n1,01.02.2020\n")
