@@ -2,6 +2,7 @@
 """Writes dictionaries as JSON Lines, in which a missing key differs from null."""
 
 import base64
+import contextlib
 import functools
 import json
 import numbers
@@ -27,9 +28,23 @@ _RECORD_MEMBERS = {"type", "labels", "edge", "id", "from", "to", "from_type", "t
 _BYTES = (bytes, bytearray, memoryview)
 
 
+def _name_pair(text: str) -> list[str]:
+    if text.lstrip().startswith("["):
+        with contextlib.suppress(ValueError):
+            match json.loads(text):
+                case [str(old), str(new)] if new:
+                    return [old, new]
+    return text.rsplit("=", 1)
+
+
+def _new_names(rename: Iterable[str] | None) -> dict[str, str]:
+    """Reads `OLD=NEW` and `["OLD", "NEW"]` as the engine does."""
+    return {pair[0]: pair[1] for pair in map(_name_pair, rename or ()) if len(pair) == 2}
+
+
 def _with_renamed_columns(rows: list[Options], fields: Options) -> list[Options]:
     """Applies `rename` and `skip_column`, and removes them from the fields."""
-    renamed = dict(each.rsplit("=", 1) for each in fields.pop("rename", None) or () if "=" in each)
+    renamed = _new_names(fields.pop("rename", None))
     skipped = set(fields.pop("skip_column", None) or ())
     names = {name for row in rows for name in row}
     if unknown := (renamed.keys() | skipped) - names:
@@ -193,7 +208,7 @@ def _typed_line(row: Options, text: bytes | None, types: dict[str, dict[str, boo
     if text is not None and b'{"$float"' not in text and b'{"$base64"' not in text:
         return to_json(row, False) if b'{"$' in text else text
     properties = _properties_of(types, row, fields.get("type"))
-    renamed = dict(each.rsplit("=", 1) for each in fields.get("rename") or () if "=" in each)
+    renamed = _new_names(fields.get("rename"))
     is_record = fields.get("type") is None and row.keys() & {"type", "edge"}
     if is_record and isinstance(row.get("data"), dict):
         head = {name: value for name, value in row.items() if name != "data"}

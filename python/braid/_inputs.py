@@ -95,6 +95,11 @@ def readable(name: str | os.PathLike[str]) -> pathlib.Path:
     return path
 
 
+def _pair_text(first: str, second: str) -> str:
+    """The engine splits the plain form at its last equals sign."""
+    return json.dumps([first, second], ensure_ascii=False) if "=" in second else f"{first}={second}"
+
+
 def split_options(options: Options, others: Iterable[str] = ()) -> tuple[Options, Options]:
     """The options of the inputs as the operations spell them, and those that `others` names."""
     known = {name for name, field in fields_of("load").items() if field.is_per_input}
@@ -109,7 +114,7 @@ def split_options(options: Options, others: Iterable[str] = ()) -> tuple[Options
         if name == "header":
             settings["no_header"] = not value
         elif name in ("rename", "reference") and isinstance(value, Mapping):
-            settings[name] = [f"{column}={new}" for column, new in value.items()]
+            settings[name] = [_pair_text(str(column), str(new)) for column, new in value.items()]
         elif name in ("rename", "reference", "null", "skip_column"):
             is_one = isinstance(value, (str, int, float))
             settings[name] = list(map(str, [value] if is_one else value))

@@ -153,7 +153,8 @@ constexpr InputSetting kInputSettings[] = {
      [](InputOptions& in, const std::string&) { in.skip_dangling = true; }},
     {{.name = "reference",
       .placeholder = "COLUMN=TYPE",
-      .help = "The column holds keys of this node type; implies inference; repeatable",
+      .help = "The column holds keys of this node type; also as a JSON array of the two names; "
+              "implies inference; repeatable",
       .check = check_reference,
       .repeats = true},
      [](InputOptions& in, const std::string& text) {
@@ -171,7 +172,8 @@ constexpr InputSetting kInputSettings[] = {
      }},
     {{.name = "rename",
       .placeholder = "OLD=NEW",
-      .help = "Load column OLD into property NEW; repeatable",
+      .help =
+          "Load column OLD into property NEW; also as a JSON array of the two names; repeatable",
       .check = check_rename,
       .repeats = true},
      [](InputOptions& in, const std::string& text) {

@@ -91,6 +91,12 @@ class CallTest(LocalCase):
             with self.subTest(text), self.assertRaisesRegex(kind, text):
                 call()
 
+    def test_a_new_name_may_have_an_equals_sign(self):
+        for value in 1, b"x":  # only the second is renamed in Python
+            with braid.init(":memory:") as graph:
+                graph.load([{"a": value}], "N", rename={"a": "b=c"}, infer=False)
+                self.assertEqual(graph.query("MATCH (n) RETURN n.`b=c`").column(), [value])
+
     def test_a_warning_names_the_argument_and_the_caller(self):
         path = self.folder / "my --type file.csv"
         path.write_text("n,day\n1,01.02.2020\n")
