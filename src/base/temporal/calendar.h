@@ -72,7 +72,7 @@ Status check_range(std::string_view name, std::int64_t value, std::int64_t min, 
 // A `type_error` with the `class` and `reason` of the openCypher TCK.
 Error invalid(std::string message);
 Error out_of_range(std::string message);
-/// User text for a message: in quotes, shortened, and with `?` for all but printable ASCII.
+/// User text for a message: base::excerpt() in single quotes.
 std::string excerpt(std::string_view text);
 
 }  // namespace braid::temporal

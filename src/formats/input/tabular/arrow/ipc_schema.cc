@@ -8,6 +8,7 @@
 #include <wire_generated.h>
 
 #include "base/columns/arrow/ipc_frame.h"
+#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/arrow/batch_source.h"
 
@@ -16,8 +17,8 @@ namespace wire = columnar::arrow::wire;
 namespace {
 
 constexpr int kDecimalScaleMax = 128;
-constexpr std::size_t kTypeNameBytesMax = 16;
-constexpr std::size_t kZoneBytesMax = 64;
+constexpr std::size_t kTypeNameCharactersMax = 16;
+constexpr std::size_t kZoneCharactersMax = 64;
 /// Fields can share their bytes in a flatbuffer, so its size does not limit theirs.
 constexpr std::size_t kSchemaBytesMax = 32U << 20U;
 
@@ -83,7 +84,7 @@ std::optional<Field> parameterized_type(const wire::Field& field) {
     return temporal_field(Kind::kTime, type->unit(), type->bit_width());
   if (const auto* type = field.type_as_Timestamp()) {
     auto timestamp = temporal_field(Kind::kTimestamp, type->unit());
-    if (timestamp) timestamp->zone = view_of(type->timezone()).substr(0, kZoneBytesMax);
+    if (timestamp) timestamp->zone = base::excerpt(view_of(type->timezone()), kZoneCharactersMax);
     return timestamp;
   }
   if (const auto* type = field.type_as_Duration())
@@ -125,7 +126,7 @@ void apply_annotation(std::string_view key, std::string_view value, Field& field
   if (key == "braid.type" && is_text && value.starts_with("Json")) field.kind = Kind::kJson;
   if (key == "braid.extended_json" && is_text) {
     field.kind = Kind::kJson;
-    field.extended_type = value.substr(0, kTypeNameBytesMax);
+    field.extended_type = base::excerpt(value, kTypeNameCharactersMax);
   }
   if (key != "ARROW:extension:name") return;
   if (value == "arrow.json" && is_text) field.kind = Kind::kJson;
