@@ -31,9 +31,9 @@ _BYTES = (bytes, bytearray, memoryview)
 def _name_pair(text: str) -> list[str]:
     if text.lstrip().startswith("["):
         with contextlib.suppress(ValueError):
-            match json.loads(text):
-                case [str(old), str(new)] if new:
-                    return [old, new]
+            old, new = json.loads(text)
+            if isinstance(old, str) and isinstance(new, str) and new:
+                return [old, new]
     return text.rsplit("=", 1)
 
 
