@@ -107,6 +107,21 @@ class History(ModelCase):
         self.model = first
         self.check()
 
+    def test_cherry_pick_takes_one_commit(self):
+        for count in sized([1000], [100, len(self.keys)]):
+            side, model = self.graph.create_branch("side"), dict(self.model)
+            self.scramble(side, model, "mixed", 1000)
+            before = dict(model)
+            picked = self.scramble(side, model, "any", count)
+            after = dict(model)
+            self.scramble(side, model, "word", 1000)
+            self.scramble(self.graph, self.model, "odd", 1000)
+            self.graph.command("optimize", all=True)
+            self.graph.cherry_pick(picked)
+            self.model = merged(before, self.model, after)
+            self.check()
+            self.graph.delete_branch("side")
+
 
 class Erasure(ModelCase):
     def test_erased_text_is_in_no_file(self):

@@ -74,6 +74,24 @@ class Shapes(ModelCase):
         for label in ("All", "Label number 0", "Label number 8299", "Label number 8300"):
             self.nodes(label=label).members()
 
+    def test_label_lists_over_512_bytes(self):
+        # A list is coded if it has at most 512 bytes, with one for its count and for each length.
+        stem = [letter * 100 for letter in "ABCDE"]
+        lists = {100: [*stem, "F" * 5], 4500: [*stem, "F" * 6],
+                 8299: [f"Label{i:03}" for i in range(200)]}
+        self.check(({"k": k} for k in range(8300)), ["k"],
+                   lambda k: lists.get(k, stem[:k % 3]))
+        self.graph.execute(f"MATCH (n {{k: 100}}) SET n:{'G' * 100}")
+        self.graph.execute(f"MATCH (n {{k: 4500}}) REMOVE n:{stem[0]}")
+        self.model["n000100"] = node([*lists[100], "G" * 100], {"k": 100})
+        self.model["n004500"] = node(lists[4500][1:], {"k": 4500})
+        for _ in range(2):
+            self.nodes().functions()
+            for label in (*stem[::2], "F" * 5, "F" * 6, "G" * 100, "Label199"):
+                self.nodes(label=label).members()
+            self.graph.command("optimize", all=True)
+        self.assert_verifies()
+
     @extended
     def test_types_that_change_from_piece_to_piece(self):
         chance = random.Random(1)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Properties stored as columns: in S3, and next to the files of an earlier release."""
+"""Properties stored as columns: in backups, after cleanup, in S3, and next to earlier files."""
 
 import os
 import runpy
@@ -66,6 +66,54 @@ class EarlierFiles(ModelCase):
         self.check()
         self.graph.command("optimize", all=True)
         self.check()
+
+
+class Maintenance(ModelCase):
+    def setUp(self):
+        super().setUp()
+        self.loaded = self.start(varied_model(8600, 8600))
+        self.assert_shredded(2)
+
+    def check(self, graph, model):
+        for rows in (self.nodes(graph, model), self.edges(graph, model)):
+            rows.elements()
+            rows.equality("odd", VALUES[::5])
+        self.nodes(graph, model, "B").members()
+
+    def test_restore_has_the_rows_of_each_backup(self):
+        first, backups = dict(self.model), self.folder / "backups"
+        self.cli("backup", self.path, backups)
+        self.update(self.graph, self.model, {f"n{k:06}": {"odd": "new"} for k in range(900)})
+        self.graph.command("optimize", all=True)
+        self.update(self.graph, self.model, {f"e{k:06}": {"word": None} for k in range(50)})
+        self.cli("backup", self.path, backups)
+        for name, words, model in (("newest", [], self.model), ("first", ["--backup", "1"], first)):
+            self.graph.close()
+            self.path = self.folder / name
+            self.cli("restore", backups, self.path, *words)
+            self.reopen()
+            self.assert_shredded(2)
+            self.check(self.graph, model)
+            self.nodes(self.graph.at(self.loaded), first).projection("odd")
+            self.assert_verifies()
+
+    def test_cleanup_after_a_delete_keeps_the_other_rows(self):
+        earlier = self.shredded_files()
+        self.graph.execute("MATCH (n) WHERE n.k % 100 = 7 DETACH DELETE n")
+        gone = {key for key, row in self.model.items()
+                if not row.ends and row.data.get("k", 0) % 100 == 7}
+        self.model = {key: row for key, row in self.model.items()
+                      if gone.isdisjoint((key, *row.ends))}
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.check(self.graph, self.model)
+        self.fails(braid.GoneError, lambda: self.nodes(self.graph.at(self.loaded)).members())
+        self.graph.command("optimize", all=True)
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.reopen()
+        self.assert_shredded(2)
+        self.assertEqual(self.shredded_files() & earlier, set())
+        self.check(self.graph, self.model)
+        self.assert_verifies()
 
 
 class SharedStorage(ModelCase):
