@@ -13,16 +13,18 @@
 #include <vector>
 
 #include "base/util/coding.h"
+#include "base/util/radix_sort.h"
 
 namespace braid::base {
 
-/// Orders the numbers below `count` by `text_at(number)`, a view. Sixteen bytes of each text are
-/// looked at as two numbers, behind what all of them have in common; where those are equal, the
-/// next sixteen, and so on.
+/// Orders the numbers below `count` by `text_at(number)`, a view. Eight bytes of each text are
+/// looked at as a number, behind what all of them have in common; where those are equal, the next
+/// eight, and so on.
 template <class TextAt>
 class TextOrder {
  public:
-  TextOrder(std::size_t count, const TextAt& text_at) : text_at_(text_at), heads_(count) {
+  TextOrder(std::size_t count, const TextAt& text_at)
+      : text_at_(text_at), heads_(count), spare_(count > kFew ? count : 0) {
     for (std::size_t i = 0; i < count; ++i) heads_[i].number = i;
     if (count > 1) runs_.push_back({0, count, 0});
   }
@@ -33,6 +35,7 @@ class TextOrder {
       runs_.pop_back();
       sort(std::span(heads_).subspan(run.begin, run.size), run.from);
     }
+    spare_ = std::vector<Head>();
     std::vector<std::size_t> out;
     out.reserve(heads_.size());
     for (const Head& head : heads_) out.push_back(head.number);
@@ -43,11 +46,10 @@ class TextOrder {
   // A text that ends within its head is filled up with zeros: that is its order, but among texts
   // which only zeros tell apart, where the shorter one comes first.
   struct Head {
-    std::uint64_t high = 0;
-    std::uint64_t low = 0;
+    std::uint64_t word = 0;
     std::size_t number = 0;
   };
-  static constexpr std::size_t kHeadBytes = 16;
+  static constexpr std::size_t kHeadBytes = 8;
   // Texts of which nothing before `from` differs.
   struct Run {
     std::size_t begin = 0;
@@ -96,20 +98,25 @@ class TextOrder {
 
   void sort_by_heads(std::span<Head> heads, std::size_t from) {
     for (Head& head : heads) {
+      const std::string_view all = text(head);
       char bytes[kHeadBytes] = {};
-      if (text(head).size() > from) text(head).copy(bytes, sizeof bytes, from);
-      head.high = big_endian_u64({bytes, 8});
-      head.low = big_endian_u64({bytes + 8, 8});
+      if (all.size() >= from + kHeadBytes) {
+        std::copy_n(all.data() + from, kHeadBytes, bytes);
+      } else if (all.size() > from) {
+        all.copy(bytes, kHeadBytes, from);
+      }
+      head.word = big_endian_u64({bytes, kHeadBytes});
     }
-    const auto key = [](const Head& head) { return std::pair(head.high, head.low); };
-    std::sort(heads.begin(), heads.end(),
-              [&](const Head& left, const Head& right) { return key(left) < key(right); });
+    const auto key = [](const Head& head) { return head.word; };
+    radix_sort(heads, std::span(spare_), key);
     for (std::size_t begin = 0; begin < heads.size();) {
       std::size_t end = begin + 1;
       while (end < heads.size() && key(heads[end]) == key(heads[begin])) ++end;
-      if (end - begin > 1) {
+      if (end - begin > kFew) {
         const auto at = static_cast<std::size_t>(&heads[begin] - heads_.data());
         runs_.push_back({at, end - begin, from + kHeadBytes});
+      } else if (end - begin > 1) {
+        sort(heads.subspan(begin, end - begin), from);
       }
       begin = end;
     }
@@ -117,6 +124,7 @@ class TextOrder {
 
   const TextAt& text_at_;
   std::vector<Head> heads_;
+  std::vector<Head> spare_;
   std::vector<Run> runs_;
 };
 

@@ -105,22 +105,54 @@ Error too_many_rows(const std::string& file, std::uint64_t line, const RowLimit&
       .with("actual", limit.max + 1);
 }
 
+bool BlockBuilder::is_full(const LoadRow& next) const {
+  const RowBlock& block = blocks_.back();
+  return block.rows.columns() != nullptr || block.elements >= kBlockElementsMax ||
+         (columns_ ? columns_->size_bytes() : block.rows.size_bytes()) >= kBlockBytesMax ||
+         next.byte - block.first.byte > std::numeric_limits<std::uint32_t>::max();
+}
+
+// The first row that does not fit turns the block into packed rows.
+bool BlockBuilder::add_to_columns(const LoadRow& row) {
+  if (!columns_) return false;
+  if (&row.type() == columns_->type && !row.unknown_endpoints.any() &&
+      columns_->add(row.id, row.from, row.to, row.assigned))
+    return true;
+  if (columns_->count > 0)
+    blocks_.back().rows = table::PackedBlock::of_rows(table::ColumnBlock(*columns_));
+  columns_.reset();
+  return false;
+}
+
+void BlockBuilder::add(const table::ColumnRows& rows, std::uint64_t first_line) {
+  end_block();
+  RowBlock& block = blocks_.emplace_back();
+  block.rows = table::PackedBlock(table::ColumnBlock(rows));
+  block.first = {first_line, 0};
+  block.places.resize(rows.count);
+  for (std::uint32_t i = 0; i < rows.count; ++i) block.places[i].line = i;
+  if (rows.type->is_schemaless)
+    block.elements = rows.count * (count_elements(rows.labels) + rows.fields.size());
+}
+
 void BlockBuilder::add(LoadRow& row, std::optional<std::string_view> text) {
-  if (blocks_.empty() || blocks_.back().rows.size_bytes() >= kBlockBytesMax ||
-      blocks_.back().elements >= kBlockElementsMax ||
-      row.byte - blocks_.back().first.byte > std::numeric_limits<std::uint32_t>::max()) {
-    shrink_last();
+  if (row.type().is_keyed()) row.id.reset();  // the key determines it
+  if (blocks_.empty() || is_full(row)) {
+    end_block();
     blocks_.emplace_back().first = {row.line, row.byte};
+    if (in_columns_)
+      columns_ = table::ColumnRows::like(row.type(), row.is_edge, row.id.has_value(), row.assigned);
   }
   RowBlock& block = blocks_.back();
-  const std::size_t before = block.rows.size_bytes();
-  if (row.type().is_keyed()) row.id.reset();  // the key determines it
-  block.rows.add(row.type(), row.is_edge, row.id, row.from, row.to, row.assigned,
-                 row.unknown_endpoints);
+  if (!add_to_columns(row)) {
+    const std::size_t before = block.rows.size_bytes();
+    block.rows.add(row.type(), row.is_edge, row.id, row.from, row.to, row.assigned,
+                   row.unknown_endpoints);
+    size_bytes_ += block.rows.size_bytes() - before;
+  }
   for (const auto& assigned : row.assigned) block.elements += count_elements(assigned.second);
   block.places.push_back({static_cast<std::uint32_t>(row.line - block.first.line),
                           static_cast<std::uint32_t>(row.byte - block.first.byte)});
-  size_bytes_ += block.rows.size_bytes() - before;
   if (!text) return;
   base::ByteWriter writer(std::move(block.texts));
   writer.bytes(*text);
@@ -129,12 +161,14 @@ void BlockBuilder::add(LoadRow& row, std::optional<std::string_view> text) {
 }
 
 std::vector<RowBlock> BlockBuilder::take() && {
-  shrink_last();
+  end_block();
   return std::move(blocks_);
 }
 
-void BlockBuilder::shrink_last() {
+void BlockBuilder::end_block() {
   if (blocks_.empty()) return;
+  if (columns_) blocks_.back().rows = table::PackedBlock(table::ColumnBlock(*columns_));
+  columns_.reset();
   blocks_.back().rows.shrink();
   blocks_.back().places.shrink_to_fit();
 }

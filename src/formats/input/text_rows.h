@@ -64,14 +64,26 @@ struct RowBlock {
 /// Packs rows into blocks of about 1 MiB.
 class BlockBuilder {
  public:
+  BlockBuilder() = default;
+  /// With `in_columns`, a block whose rows all have the same fields holds them as columns.
+  explicit BlockBuilder(bool in_columns) : in_columns_(in_columns) {}
+
   /// Requires: lines ascend; all rows have a text, or none has.
   void add(LoadRow& row, std::optional<std::string_view> text);
+  /// Adds a block whose rows are numbered from `first_line`, as those of a frame are.
+  void add(const table::ColumnRows& rows, std::uint64_t first_line);
+  /// Of the texts and the packed rows.
   std::size_t size_bytes() const { return size_bytes_; }
   std::vector<RowBlock> take() &&;
 
  private:
-  void shrink_last();
+  bool is_full(const LoadRow& next) const;
+  bool add_to_columns(const LoadRow& row);
+  void end_block();
 
+  bool in_columns_ = false;
+  /// The rows of the last block, while they are collected as columns.
+  std::optional<table::ColumnRows> columns_;
   std::vector<RowBlock> blocks_;
   std::size_t size_bytes_ = 0;
 };

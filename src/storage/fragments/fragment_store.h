@@ -103,6 +103,8 @@ class FragmentStore : public table::FragmentSource {
     env::Crew crew = {};
     /// Whether existing files are verified, and replaced if they are damaged.
     bool repairs = false;
+    /// Whether it skips a file that another thread is building.
+    bool gives_way = false;
   };
   /// Writes the topology files that the image lacks, as far as that succeeds (G5). False if there
   /// was nothing to write.
@@ -275,6 +277,8 @@ class FragmentStore : public table::FragmentSource {
   /// Operations under way, by the text of their ids.
   std::set<std::string, std::less<>> under_way_ BRAID_GUARDED_BY(mutex_);
   std::map<std::string, std::uint64_t> chunked_bytes_ BRAID_GUARDED_BY(mutex_);
+  /// The topologies that are being built, by the low halves of their identities.
+  std::multiset<std::uint64_t> built_topologies_ BRAID_GUARDED_BY(mutex_);
 };
 
 /// One fragment being written. Threads: one.

@@ -29,7 +29,7 @@ struct MissingTopology {
 
   std::uint64_t build_bytes() const { return 32 * key.edges + 8 * (key.sources + key.targets); }
   std::uint64_t resolver_bytes() const {
-    return 32 * (key.sources + (sources == targets ? 0 : key.targets));
+    return 48 * (key.sources + (sources == targets ? 0 : key.targets));
   }
 };
 
@@ -144,11 +144,24 @@ bool FragmentStore::store_topologies(const table::Image& image, const TopologyOp
     }
     missing.push_back(*own);
   }
+  {
+    const env::Lock lock(mutex_);
+    const auto& others = built_topologies_;
+    std::erase_if(missing, [&](const MissingTopology& type) {
+      return options.gives_way && others.contains(type.key.identity.low);
+    });
+    for (const MissingTopology& type : missing) built_topologies_.insert(type.key.identity.low);
+  }
   std::ranges::stable_sort(missing, std::greater<>(), &MissingTopology::build_bytes);
   for (std::size_t next = 0; next < missing.size();) {
     TopologyRound round;
     while (next < missing.size() && round.add(missing[next], options)) ++next;
     round.run(image, options, write);
+  }
+  {
+    const env::Lock lock(mutex_);
+    for (const MissingTopology& type : missing)
+      built_topologies_.erase(built_topologies_.find(type.key.identity.low));
   }
   return (has_new_core || !missing.empty()) && options.may_go_on().ok();
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/index/edge_selection.h"
 
+#include <algorithm>
 #include <numeric>
 #include <utility>
 
@@ -91,6 +92,41 @@ Result<std::shared_ptr<const TopologyBase>> EdgeSelection::filter(
   for (env::LargeVector<std::uint32_t>& array : built.arrays) array.shrink_to_fit();
   return std::make_shared<const TopologyBase>(
       TopologyBase{complete_arrays(std::move(built), starts), all->rows});
+}
+
+Result<std::shared_ptr<const FragmentTopology>> merged_lists(
+    std::span<const std::shared_ptr<const FragmentTopology>> parts,
+    const table::MayGoOn& may_go_on) {
+  constexpr auto kOut = state::Direction::kOut;
+  RowNumber first = table::kNoRow;
+  std::size_t end = 0;
+  std::size_t count = 0;
+  for (const auto& part : parts) {
+    BRAID_TRY(part->unpack());
+    first = std::min(first, part->first_node(kOut));
+    end = std::max(end, part->first_node(kOut) + part->offsets(kOut).size() - 1);
+    count += part->nodes(kOut).size();
+  }
+  TopologyArrays built;
+  env::LargeVector<RowNumber> starts;
+  for (auto* array : {&starts, &built.arrays[kNodes], &built.arrays[kEdges]}) array->reserve(count);
+  std::vector<std::pair<RowNumber, RowNumber>> entries;
+  for (RowNumber node = first; node < end; ++node) {
+    if (node % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+    entries.clear();
+    for (const auto& part : parts) {
+      const FragmentTopology::Range range = part->range(kOut, node);
+      for (std::size_t i = 0; i < range.nodes.size(); ++i)
+        entries.emplace_back(range.nodes[i], range.edges[i]);
+    }
+    if (!std::ranges::is_sorted(entries)) std::ranges::sort(entries);  // I5
+    for (const auto& [other, edge] : entries) {
+      starts.push_back(node);
+      built.arrays[kNodes].push_back(other);
+      built.arrays[kEdges].push_back(edge);
+    }
+  }
+  return complete_arrays(std::move(built), starts);
 }
 
 }  // namespace braid::index

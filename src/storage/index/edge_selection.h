@@ -5,6 +5,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 
 #include "storage/index/labelled_rows.h"
 #include "storage/index/topology_patch.h"
@@ -26,5 +27,10 @@ struct EdgeSelection {
   Result<std::shared_ptr<const TopologyBase>> filter(const std::shared_ptr<const TopologyBase>& all,
                                                      const table::MayGoOn& may_go_on) const;
 };
+
+/// The edges of several topologies together. Requires: no edge is in two of them.
+Result<std::shared_ptr<const FragmentTopology>> merged_lists(
+    std::span<const std::shared_ptr<const FragmentTopology>> parts,
+    const table::MayGoOn& may_go_on);
 
 }  // namespace braid::index

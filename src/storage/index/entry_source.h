@@ -29,9 +29,9 @@ class TableParts {
 
   /// Owned by the image.
   const std::vector<const table::PinnedFragment*>& fragments() const { return fragments_; }
-  /// Takes the fragments out whose footers count their labels, and returns how many of their rows
-  /// have this one, by an estimate of the deleted ones.
-  Result<std::uint64_t> take_counted(std::string_view label);
+  /// Takes the local fragments out whose footers count their labels, and returns how many of their
+  /// rows have this one, by an estimate of the deleted ones.
+  Result<std::uint64_t> take_counted(std::string_view label, const IndexStore& store);
   const std::vector<LogWindow>& unflushed() const { return unflushed_; }
   /// Whether a row of a fragment has been updated or removed in the log or in another fragment.
   Result<bool> is_replaced(std::string_view id, Position stamp);

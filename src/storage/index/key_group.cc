@@ -2,39 +2,21 @@
 #include "storage/index/key_group.h"
 
 #include <algorithm>
-#include <array>
-#include <bit>
 #include <numeric>
 
+#include "base/util/radix_sort.h"
 #include "base/util/text_order.h"
 #include "storage/table/sort_key.h"
 #include "storage/table/text_index.h"
 
 namespace braid::index {
 
-// A radix sort of the distances from the lowest number. It keeps the order of equal ones.
 void KeyGroup::sort_integers() {
-  constexpr unsigned kDigitBits = 11;
-  constexpr std::size_t kDigits = std::size_t{1} << kDigitBits;
   if (std::ranges::is_sorted(integers_, {}, &Integer::number)) return;
-  if (integers_.size() < kDigits / 4) {
-    std::ranges::stable_sort(integers_, {}, &Integer::number);
-    return;
-  }
-  const auto [low, high] = std::ranges::minmax(integers_, {}, &Integer::number);
-  const auto distance = [lowest = low.number](const Integer& entry) {
+  const std::int64_t lowest = std::ranges::min(integers_, {}, &Integer::number).number;
+  base::radix_sort(std::span(integers_), [lowest](const Integer& entry) {
     return static_cast<std::uint64_t>(entry.number) - static_cast<std::uint64_t>(lowest);
-  };
-  const auto width = static_cast<unsigned>(std::bit_width(distance(high)));
-  std::vector<Integer> other(integers_.size());
-  for (unsigned shift = 0; shift < width; shift += kDigitBits) {
-    std::array<std::size_t, kDigits> next{};
-    for (const Integer& entry : integers_) ++next[(distance(entry) >> shift) % kDigits];
-    std::exclusive_scan(next.begin(), next.end(), next.begin(), std::size_t{0});
-    for (const Integer& entry : integers_)
-      other[next[(distance(entry) >> shift) % kDigits]++] = entry;
-    integers_.swap(other);
-  }
+  });
 }
 
 void KeyGroup::write_integers(const std::string& head, IndexFileWriter& writer) {

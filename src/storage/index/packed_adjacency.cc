@@ -2,6 +2,7 @@
 #include "storage/index/packed_adjacency.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
 #include <numeric>
@@ -10,6 +11,7 @@
 
 #include "base/columns/packed/text_page.h"
 #include "base/env/partial_file.h"
+#include "base/util/radix_sort.h"
 
 namespace braid::index {
 namespace {
@@ -37,31 +39,20 @@ std::size_t directory_end(const table::Fragment& fragment) {
   return kDirectoryOffset + 2 * pages_per_side(fragment) * sizeof(OrdinalPage);
 }
 
-// A stable radix sort that skips the bits in which all keys agree. Returns where each key was.
+// A stable sort. Returns where each key was.
 std::vector<std::uint32_t> sort_keys(std::vector<std::uint64_t>& keys) {
-  constexpr std::uint64_t kDigitMask = 2047;
+  struct Entry {  // without padding
+    std::array<std::uint32_t, 2> key{};
+    std::uint32_t row = 0;
+  };
+  const auto key_of = [](const Entry& entry) { return std::bit_cast<std::uint64_t>(entry.key); };
+  std::vector<Entry> entries(keys.size());
+  for (std::uint32_t row = 0; row < keys.size(); ++row)
+    entries[row] = {std::bit_cast<decltype(Entry::key)>(keys[row]), row};
+  if (!std::ranges::is_sorted(keys)) base::radix_sort(std::span(entries), key_of);
+  std::ranges::transform(entries, keys.begin(), key_of);
   std::vector<std::uint32_t> rows(keys.size());
-  std::iota(rows.begin(), rows.end(), 0U);
-  if (std::is_sorted(keys.begin(), keys.end())) return rows;
-  std::uint64_t varying = 0;
-  for (const std::uint64_t key : keys) varying |= key ^ keys.front();
-  std::vector<std::uint64_t> next_keys(keys.size());
-  std::vector<std::uint32_t> next_rows(keys.size());
-  while (varying != 0) {
-    const auto shift = static_cast<unsigned>(std::countr_zero(varying));
-    varying &= ~(kDigitMask << shift);
-    std::array<std::uint32_t, kDigitMask + 1> places{};
-    for (const std::uint64_t key : keys) ++places[(key >> shift) & kDigitMask];
-    std::uint32_t begin = 0;
-    for (std::uint32_t& place : places) begin += std::exchange(place, begin);
-    for (std::size_t i = 0; i < keys.size(); ++i) {
-      const std::uint32_t place = places[(keys[i] >> shift) & kDigitMask]++;
-      next_keys[place] = keys[i];
-      next_rows[place] = rows[i];
-    }
-    keys.swap(next_keys);
-    rows.swap(next_rows);
-  }
+  std::ranges::transform(entries, rows.begin(), &Entry::row);
   return rows;
 }
 

@@ -227,7 +227,7 @@ Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, 
   std::uint64_t total = 0;
   if (const auto* const label =
           lookup.by_label ? lookup.equal.front().as<std::string>() : nullptr) {
-    BRAID_ASSIGN(total, read.parts.take_counted(*label));
+    BRAID_ASSIGN(total, read.parts.take_counted(*label, store));
   }
   for (const KeyRange& range : ranges_of(read.type, read.definition, lookup)) {
     BRAID_ASSIGN(const EntrySources sources,

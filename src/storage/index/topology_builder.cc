@@ -86,6 +86,9 @@ Result<NodeResolver> NodeResolver::of(std::shared_ptr<const table::FragmentRows>
       std::size_t at = out.first_slot_of(keys[i]);
       while (out.slots_[at].row != kNoRow) at = out.next_slot(at);
       out.slots_[at] = {keys[i], block.first + i};
+      if (keys[i] < columnar::packed::kHashedKey || lookups < out.end()) continue;
+      out.ids_.resize(out.end());
+      out.ids_[block.first + i] = out.nodes_->id(block.first + i);
     }
   }
   return out;
@@ -101,6 +104,12 @@ RowNumber NodeResolver::find(std::uint64_t key, std::string_view id) const {
   while (slots_[at].row != kNoRow &&
          (slots_[at].key != key || (!is_exact && nodes_->id(slots_[at].row) != id)))
     at = next_slot(at);
+  return slots_[at].row;
+}
+
+RowNumber NodeResolver::first_with(std::uint64_t key) const {
+  std::size_t at = first_slot_of(key);
+  while (slots_[at].row != kNoRow && slots_[at].key != key) at = next_slot(at);
   return slots_[at].row;
 }
 
@@ -124,10 +133,23 @@ Status NodeResolver::resolve(const table::RowBlock& edges, table::IdColumn colum
 Status NodeResolver::resolve(const columnar::arrow::Array& ids, RowNumber* out) const {
   std::vector<std::uint64_t> keys(ids.length());
   for (std::size_t i = 0; i < keys.size(); ++i) keys[i] = columnar::packed::text_key(ids.bytes(i));
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (!slots_.empty() && i + kKeysAhead < keys.size())
+  // Each pass takes one step towards the stored id, so that its cache misses overlap.
+  for (std::size_t i = 0; i < keys.size() && !ids_.empty(); ++i) {
+    if (i + kKeysAhead < keys.size())
       __builtin_prefetch(&slots_[first_slot_of(keys[i + kKeysAhead])]);
+    out[i] = first_with(keys[i]);
+  }
+  for (std::size_t i = 0; i < keys.size(); ++i) {
     const std::string_view id = ids.bytes(i);
+    if (!ids_.empty()) {
+      if (i + (2 * kKeysAhead) < keys.size()) {
+        __builtin_prefetch(&ids_[std::min(out[i + (2 * kKeysAhead)], end() - 1)]);
+        __builtin_prefetch(ids_[std::min(out[i + kKeysAhead], end() - 1)].data());
+      }
+      if (out[i] == kNoRow || ids_[out[i]] == id) continue;
+    } else if (!slots_.empty() && i + kKeysAhead < keys.size()) {
+      __builtin_prefetch(&slots_[first_slot_of(keys[i + kKeysAhead])]);
+    }
     const bool is_repeated = i > 0 && keys[i] == keys[i - 1] && id == ids.bytes(i - 1);
     out[i] = is_repeated ? out[i - 1] : find(keys[i], id);
   }

@@ -35,11 +35,15 @@ class NodeResolver {
 
   /// `id` is needed only if the key is a hash, or if there is no hash table.
   table::RowNumber find(std::uint64_t key, std::string_view id) const;
+  /// The row of the first slot with this key, whatever its id.
+  table::RowNumber first_with(std::uint64_t key) const;
   std::size_t first_slot_of(std::uint64_t key) const;
   std::size_t next_slot(std::size_t at) const { return at + 1 == slots_.size() ? 0 : at + 1; }
 
   std::shared_ptr<const table::FragmentRows> nodes_;
   env::LargeVector<KeySlot> slots_;
+  /// By row, the ids that are no numbers. It is empty unless most of them will be compared.
+  env::LargeVector<std::string_view> ids_;
 };
 
 /// Takes about 16 bytes for each edge.

@@ -130,7 +130,8 @@ Status Fragment::read_footer(const arrow::Buffer& file) {
   if (is_shredded_) version.remove_suffix(kShreddedFormatSuffix.size());
   const bool has_directory = version.ends_with(kPackedFormatSuffix);
   if (has_directory) version.remove_suffix(kPackedFormatSuffix.size());
-  if (version != kFragmentFormat && version != kRemovingFragmentFormat) {
+  if ((version != kFragmentFormat && version != kRemovingFragmentFormat) ||
+      (is_shredded_ && !has_directory)) {
     return Error(ErrorCode::format_mismatch, "a fragment of a format that this version cannot read")
         .with("found", *format)
         .with("supported", std::string(kRemovingFragmentFormat));

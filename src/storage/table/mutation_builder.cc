@@ -116,9 +116,8 @@ Result<std::optional<StoredRow>> MutationBuilder::stored_row(const Table& table,
   BRAID_TRY(table.stored->base()->damage());
   if (number == kNoRow) return std::optional<StoredRow>();
   if (table.stored->delta(number) != nullptr) return image_.row(table.type->id, id);
-  const RowBlock& block = table.stored->base()->block_of(number);
-  BRAID_ASSIGN(FragmentRow read, block.source->read({block.batch, number - block.first}));
-  return std::optional(StoredRow{read.stamp.value_or(block.pinned), std::move(read.row)});
+  BRAID_ASSIGN(StoredRow stored, table.stored->base()->read(number));
+  return std::optional(std::move(stored));
 }
 
 MutationBuilder::Row MutationBuilder::row_at(Table& table, std::size_t position) {

@@ -37,11 +37,21 @@ void RowHash::add(RowHash&& other) {
   other.open_ = {};
   sums_ += std::move(other.sums_);
   labels_.merge(other.labels_);
+  other.recent_labels_ = {};
+}
+
+void RowHash::note_label(TableId table, std::string_view name) {
+  for (const auto& [known_table, known] : recent_labels_) {
+    if (known_table == table && known == name) return;
+  }
+  std::swap(recent_labels_[0], recent_labels_[1]);
+  recent_labels_[0] = {table, std::string(name)};
+  labels_.insert(label_term(table, name));
 }
 
 void RowHash::note_labels(TableId table, const Value& labels) {
   if (const auto* const name = labels.as<std::string>()) {
-    labels_.insert(label_term(table, *name));
+    note_label(table, *name);
   } else if (const auto* const list = labels.as<Value::List>()) {
     for (const Value& label : *list) note_labels(table, label);
   }
@@ -88,7 +98,7 @@ void RowHash::insert(const schema::RecordType& type, bool is_edge, const RowView
   open_[0] += columnar::row_hash({salt_, type.id}, identity_);
   if (type.is_schemaless) {
     const CellView& cell = row.cells[schema::kLabelsProperty];
-    if (cell.kind == CellView::Kind::kText) labels_.insert(label_term(type.id, cell.bytes));
+    if (cell.kind == CellView::Kind::kText) note_label(type.id, cell.bytes);
     if (cell.kind == CellView::Kind::kValue) note_labels(type.id, cell.value);
   }
   for (std::size_t i = 0; i < row.cells.size(); ++i) {

@@ -5,6 +5,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -55,6 +57,7 @@ class RowHash {
                  std::string_view src, std::string_view dst);
   void add_cell(std::size_t property, const base::Hash128& change);
   base::Hash128 hash_cell(std::size_t property, const Value& value);
+  void note_label(TableId table, std::string_view name);
   void note_labels(TableId table, const Value& labels);
   void add_open_to(columnar::ContentHash& sums) const;
 
@@ -68,6 +71,8 @@ class RowHash {
   columnar::RowIdentity identity_;
   columnar::CellHasher cells_;
   std::set<Term> labels_;
+  /// Two labels that are in `labels_`. Most rows repeat them.
+  std::array<std::pair<std::optional<TableId>, std::string>, 2> recent_labels_ = {};
 };
 
 }  // namespace braid::table

@@ -2,6 +2,7 @@
 #include "storage/table/row_numbers.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <tuple>
@@ -200,10 +201,15 @@ void FragmentRows::drop_older(RowNumber row, RowNumber other) {
 Status FragmentRows::keep_newest(const MayGoOn& may_go_on) {
   auto ids = std::make_shared<IdTable>(end_);
   const auto id_of = [this](RowNumber row) { return id(row); };
+  std::array<std::string_view, 32> texts;
   for (RowNumber row = 0; row < end_; ++row) {
     if (row % kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+    // The slots of a group of rows are loaded together.
+    for (RowNumber i = 0; row % texts.size() == 0 && i < texts.size() && i < end_ - row; ++i) {
+      if (counts_[row + i]) ids->prefetch(texts.at(i) = id(row + i));
+    }
     if (!counts_[row]) continue;
-    const std::string_view text = id(row);
+    const std::string_view text = texts.at(row % texts.size());
     const RowNumber other = ids->find(text, id_of);
     drop_older(row, other);
     if (other == kNoRow) {
@@ -235,6 +241,12 @@ const RowBlock& FragmentRows::block_of(RowNumber row) const {
       std::upper_bound(blocks_.begin(), blocks_.end(), row,
                        [](RowNumber at, const RowBlock& block) { return at < block.first; });
   return *std::prev(behind);
+}
+
+Result<StoredRow> FragmentRows::read(RowNumber row) const {
+  const RowBlock& block = block_of(row);
+  BRAID_ASSIGN(FragmentRow stored, block.source->read({block.batch, row - block.first}));
+  return StoredRow{stored.stamp.value_or(block.pinned), std::move(stored.row)};
 }
 
 std::string_view FragmentRows::id(RowNumber row) const {

@@ -101,6 +101,7 @@ class IdTable {
   void add(std::string_view id, RowNumber row);
   /// Requires: `before` is there.
   void replace(std::string_view id, RowNumber before, RowNumber row);
+  void prefetch(std::string_view id) const { __builtin_prefetch(&slots_[place_of(hash_of(id))]); }
 
  private:
   struct Slot {
@@ -143,6 +144,7 @@ class FragmentRows {
   std::uint64_t live_count() const { return live_count_; }
   std::string_view id(RowNumber row) const;
   Position stamp(RowNumber row) const;
+  Result<StoredRow> read(RowNumber row) const;
 
   /// The newest row of the id, live or not; kNoRow if there is none. Uses binary search until
   /// the lookups have cost as much as building a hash table.

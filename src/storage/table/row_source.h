@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a client wants written, row by row: as plain values, or packed into few bytes each for loads
-// of many rows.
+// What a client wants written, row by row: as plain values, or, for loads of many rows, packed
+// into few bytes each or held as columns.
 //
 // Invariants
 //   T13  A packed row reads as the row that was added, value by value (columnar::same_value).
@@ -21,6 +21,7 @@
 #include "braid/ids.h"
 #include "braid/value.h"
 #include "storage/schema/types.h"
+#include "storage/table/column_block.h"
 
 namespace braid::table {
 
@@ -72,26 +73,39 @@ class PlainRows final : public RowSource {
 /// The parts of one row of a PackedBlock. They point into its bytes.
 struct PackedRow {
   explicit PackedRow(std::string_view bytes);
+  PackedRow(const ColumnBlock& block, std::size_t row);
   /// Fills all of `out` but the ordinal.
   void read(const schema::RecordType& type, RowWrite& out) const;
+  /// About the size of the values when they are packed.
+  std::size_t size_bytes() const {
+    return columns != nullptr ? columns->packed_bytes(slot) : values.size();
+  }
 
   bool is_edge = false;
   /// An index into PackedBlock::types().
   std::size_t type_number = 0;
-  /// The 16 bytes of a ULID, or empty.
-  std::string_view generated_id;
+  std::optional<Ulid> generated_id;
   std::optional<std::string_view> id;
   std::string_view src;
   std::string_view dst;
   /// A count; then for each value twice its property's index, plus one if it is null, and its
   /// encoding.
   std::string_view values;
+  /// If it is set, the values are at `slot` there, and `values` is empty.
+  const ColumnBlock* columns = nullptr;
+  std::size_t slot = 0;
 };
 
-/// Some rows, one behind the other in one string. At most 4 GiB.
+/// Some rows, one behind the other in one string, or else a ColumnBlock. At most 4 GiB.
 class PackedBlock {
  public:
-  using Assigned = std::vector<std::pair<std::size_t, Value>>;
+  using Assigned = AssignedValues;
+
+  PackedBlock() = default;
+  /// No row can be added to it. Requires: it has a row.
+  explicit PackedBlock(ColumnBlock columns);
+  /// The same rows one behind the other, so that others can follow. Requires: no id is drawn yet.
+  static PackedBlock of_rows(const ColumnBlock& columns);
 
   /// Of an unkeyed type, a row without `id` keeps room for one that draw_ids() fills in; of a keyed
   /// type, `id` may be left out. Requires: values of their types; `type` outlives the block.
@@ -101,17 +115,21 @@ class PackedBlock {
   /// Requires: index < size().
   UnknownEndpoints unknown_endpoints(std::size_t index) const;
   /// Adds a row of another block under `type`, which has the same properties. Its endpoint types
-  /// count as known.
+  /// count as known. Requires: `from` has no columns().
   void add_as(const schema::RecordType& type, const PackedBlock& from, std::size_t index);
   /// Gives the rows that need an id consecutive ones, beginning `offset` after `first`.
   void draw_ids(const Ulid& first, std::uint64_t offset);
   /// How many rows were added that need one.
   std::size_t undrawn() const { return undrawn_; }
 
-  std::size_t size() const { return begins_.size(); }
-  std::size_t size_bytes() const { return bytes_.size(); }
+  std::size_t size() const { return columns_ ? columns_->size() : begins_.size(); }
+  std::size_t size_bytes() const { return columns_ ? columns_->packed_bytes() : bytes_.size(); }
   /// What it takes in memory.
-  std::size_t memory_bytes() const { return bytes_.capacity() + 4 * begins_.capacity(); }
+  std::size_t memory_bytes() const {
+    return columns_ ? columns_->memory_bytes() : bytes_.capacity() + 4 * begins_.capacity();
+  }
+  /// Null if the rows are packed one by one.
+  const ColumnBlock* columns() const { return columns_ ? &*columns_ : nullptr; }
   const std::vector<const schema::RecordType*>& types() const { return types_; }
   /// Requires: index < size().
   bool is_edge(std::size_t index) const;
@@ -121,7 +139,15 @@ class PackedBlock {
   const schema::RecordType& type(std::size_t index) const;
   /// The index of that type in types().
   std::size_t type_number(std::size_t index) const;
-  /// For a PackedRow. Requires: index < size().
+  // These three require index < size().
+  PackedRow row(std::size_t index) const {
+    return columns_ ? PackedRow(*columns_, index) : PackedRow(row_bytes(index));
+  }
+  /// The bytes for a PackedRow. They are made in `scratch` if the block has columns().
+  std::string_view row_bytes(std::size_t index, std::string& scratch) const;
+  /// Asks the processor to load a row. Call it for step 0, and some time later for step 1.
+  void prefetch(std::size_t index, int step) const;
+  /// Requires: index < size(); the block has no columns().
   std::string_view row_bytes(std::size_t index) const {
     const std::size_t end = index + 1 < size() ? begins_[index + 1] : bytes_.size();
     return {bytes_.data() + begins_[index], end - begins_[index]};
@@ -131,8 +157,8 @@ class PackedBlock {
   /// All but the ordinal. Requires: index < size().
   void read(std::size_t index, RowWrite& out) const;
 
-  /// All that it has but its types, as bytes: to be kept elsewhere.
-  std::string packed() const;
+  /// All that it has but its types, as bytes: to be kept elsewhere. `spare` more can be appended.
+  std::string packed(std::size_t spare = 0) const;
   /// The block that was packed. Requires: `bytes` is what packed() gave of a block with these types
   /// and so many rows.
   static PackedBlock unpacked(std::vector<const schema::RecordType*> types, std::size_t rows,
@@ -145,6 +171,7 @@ class PackedBlock {
   std::vector<std::uint32_t> begins_;
   std::string bytes_;
   std::size_t undrawn_ = 0;
+  std::optional<ColumnBlock> columns_;
 };
 
 /// Blocks in order; a row's ordinal is its index, unless its block was added with another one.

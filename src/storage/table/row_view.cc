@@ -85,13 +85,12 @@ RowViewReader::RowViewReader(const schema::RecordType& type) : type_(type) {
 }
 
 // Consecutive ids mostly differ only in their last ten bits, which are two digits.
-std::string_view RowViewReader::generated_id(std::string_view bytes) {
+std::string_view RowViewReader::generated_id(const Ulid& id) {
   constexpr std::string_view kUlidDigits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-  const unsigned tail =
-      static_cast<std::uint8_t>(bytes[14]) * 256U + static_cast<std::uint8_t>(bytes[15]);
-  if (std::memcmp(bytes.data(), ulid_.bytes.data(), 14) != 0 ||
+  const unsigned tail = (id.bytes[14] * 256U) + id.bytes[15];
+  if (std::memcmp(id.bytes.data(), ulid_.bytes.data(), 14) != 0 ||
       tail / 1024 != ulid_.bytes[14] / 4U) {
-    std::memcpy(ulid_.bytes.data(), bytes.data(), ulid_.bytes.size());
+    ulid_ = id;
     id_ = ulid_.to_string();
   }
   id_[24] = kUlidDigits[tail / 32 % 32];
@@ -99,20 +98,66 @@ std::string_view RowViewReader::generated_id(std::string_view bytes) {
   return id_;
 }
 
+std::optional<std::string_view> RowViewReader::text_of_key() {
+  const CellView& key = view_.cells[*key_];
+  if (key.is_null) return std::nullopt;
+  if (key.kind == CellView::Kind::kText) return key.bytes;
+  return std::string_view(id_.data(),
+                          std::to_chars(id_.data(), id_.data() + id_.size(), key.integer).ptr);
+}
+
 std::optional<std::string_view> RowViewReader::id_of(const PackedRow& row) {
-  if (!row.generated_id.empty()) return generated_id(row.generated_id);
+  if (row.generated_id) return generated_id(*row.generated_id);
   if (!type_.is_keyed()) return row.id;
   if (!key_ || row.id) return std::nullopt;
+  if (row.columns != nullptr) {
+    for (const ColumnBlock::Column& column : row.columns->fields()) {
+      if (column.property != *key_) continue;
+      read_column(row, column);
+      return text_of_key();
+    }
+    return std::nullopt;
+  }
   base::ByteReader in(row.values);
   for (std::uint64_t left = in.varint(); left > 0; --left) {
-    if (read_cell(row.values, in) != *key_) continue;
-    const CellView& key = view_.cells[*key_];
-    if (key.is_null) break;
-    if (key.kind == CellView::Kind::kText) return key.bytes;
-    return std::string_view(id_.data(),
-                            std::to_chars(id_.data(), id_.data() + id_.size(), key.integer).ptr);
+    if (read_cell(row.values, in) == *key_) return text_of_key();
   }
   return std::nullopt;
+}
+
+void RowViewReader::read_column(const PackedRow& row, const ColumnBlock::Column& column) {
+  const ColumnBlock& block = *row.columns;
+  CellView& cell = view_.cells[column.property];
+  cell.is_null = block.is_null(column, row.slot);
+  if (cell.is_null) return;
+  if (cell.kind == CellView::Kind::kText) {
+    cell.bytes = block.text(column, row.slot);
+  } else if (cell.kind == CellView::Kind::kValue) {
+    cell.value = block.value(column, row.slot);
+  } else {
+    cell.integer = block.integer(column, row.slot);
+  }
+}
+
+// A column has the type of its property, and a document of columns is always valid.
+bool RowViewReader::read_columns(const PackedRow& row) {
+  if (!type_.is_schemaless) {
+    for (const ColumnBlock::Column& column : row.columns->fields()) read_column(row, column);
+    for (std::size_t i = 0; i < view_.cells.size(); ++i) {
+      if (view_.cells[i].is_null && !is_valid(i)) return false;
+    }
+    return true;
+  }
+  base::ByteReader labels(row.columns->packed_labels());
+  read_cell(row.columns->packed_labels(), labels);
+  document_.clear();
+  base::ByteWriter document(std::move(document_));
+  row.columns->append_document(row.slot, /*with_nulls=*/false, document);
+  document_ = std::move(document).take();
+  CellView& properties = view_.cells[schema::kPropertiesProperty];
+  properties.is_null = false;
+  properties.bytes = document_;
+  return is_valid(schema::kLabelsProperty);
 }
 
 std::size_t RowViewReader::read_cell(std::string_view values, base::ByteReader& in) {
@@ -191,6 +236,7 @@ const RowView* RowViewReader::read(const PackedRow& row, std::string_view id) {
   view_.src = row.src;
   view_.dst = row.dst;
   for (CellView& cell : view_.cells) cell.is_null = true;
+  if (row.columns != nullptr) return read_columns(row) ? &view_ : nullptr;
   base::ByteReader in(row.values);
   for (std::uint64_t left = in.varint(); left > 0; --left) read_cell(row.values, in);
   for (std::size_t i = 0; i < view_.cells.size(); ++i) {

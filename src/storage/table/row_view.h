@@ -55,7 +55,12 @@ class RowViewReader {
   bool take_plain_document(CellView& cell);
   bool is_valid(std::size_t property);
   bool is_valid_value(std::size_t property, const Value& value) const;
-  std::string_view generated_id(std::string_view bytes);
+  std::string_view generated_id(const Ulid& id);
+  /// Sets the cell of a typed row's column.
+  void read_column(const PackedRow& row, const ColumnBlock::Column& column);
+  /// Sets all cells, and returns whether they are valid.
+  bool read_columns(const PackedRow& row);
+  std::optional<std::string_view> text_of_key();
 
   const schema::RecordType& type_;
   /// Set if the key is a single string or signed integer.
@@ -63,7 +68,7 @@ class RowViewReader {
   RowView view_;
   /// The encoding of the labels in `view_` if they are valid. Most rows repeat them.
   std::string labels_;
-  /// The properties in `view_`, if the row has null members.
+  /// The properties in `view_`, if the row has null members or is held as columns.
   std::string document_;
   Ulid ulid_;
   std::string id_ = Ulid().to_string();

@@ -515,6 +515,7 @@ void Maintenance::restore_topologies(BranchIncarnation branch, std::uint64_t edg
   if (root->branch(branch) == nullptr) return;
   auto topologies = topology_options(parts_.writer);
   topologies.edges_max = edges_max;
+  topologies.gives_way = true;
   topologies.may_go_on = [this] { return check_not_cancelled(is_cancelled_); };
   history::store_topologies(parts_.writer.store(), root->branch(branch)->name, topologies);
 }

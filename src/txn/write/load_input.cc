@@ -14,6 +14,7 @@
 #include "formats/input/tabular/row_mapper.h"
 #include "txn/write/callers_function.h"
 #include "txn/write/load_empty_tables.h"
+#include "txn/write/load_implied_labels.h"
 #include "txn/write/load_nodes.h"
 #include "txn/write/load_request.h"
 #include "txn/write/load_table.h"
@@ -310,6 +311,7 @@ class SourceReader {
       BRAID_TRY(warn_of_options());
       BRAID_TRY(warn(reader.warnings()));
       BRAID_TRY(add(std::move(blocks)));
+      BRAID_TRY(target_.rows.spill_taken());
     }
   }
 
@@ -336,7 +338,8 @@ class SourceReader {
     return decode_table(
         table, mapper_,
         {target_.crew, target_.options.skip_bad_rows, target_.options.memory_bytes / kWindowParts,
-         [&] { return bytes.size_bytes() + chunk_bytes_; }, take, options.skip_dangling});
+         [&] { return bytes.size_bytes() + chunk_bytes_; }, take,
+         [this] { return target_.rows.spill_taken(); }, options.skip_dangling});
   }
 
   Status add(std::vector<load::RowBlock> blocks) {
@@ -347,7 +350,7 @@ class SourceReader {
         return load::too_many_rows(name_, block.place_of(left).line, {kLoadRowsMax});
       count += block.rows.size();
     }
-    BRAID_TRY(target_.rows.add(std::move(blocks), target_.crew));
+    BRAID_TRY(target_.rows.take(std::move(blocks), target_.crew));
     const LoadRows& rows = target_.rows;
     const std::uint64_t built_bytes =
         kRecordParts * rows.bytes() + rows.element_bytes() + kRowOverheadBytes * rows.size();

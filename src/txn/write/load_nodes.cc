@@ -13,7 +13,6 @@
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/row_mapper.h"
 #include "storage/schema/schemaless.h"
-#include "storage/table/schemaless_row.h"
 #include "txn/write/load_endpoints.h"
 
 namespace braid::write {
@@ -179,36 +178,6 @@ Result<bool> has_node_with_prefix(const table::Image& image, const std::string& 
   const Status scanned = image.scan(image.schema().node_types().front().id, take_first, prefix);
   if (!found && !scanned) return scanned.error();
   return found.value_or(false);
-}
-
-Status check_implied_labels(const LoadRows& rows, const table::Image& image,
-                            const std::set<std::size_t>& sources, const table::Image* exempt) {
-  return rows.for_each(false, [&](table::RowWrite& node, table::UnknownEndpoints) -> Status {
-    if (!node.id || !sources.contains(rows.file_of(node.ordinal))) return Unit{};
-    BRAID_ASSIGN(const auto pointer, image.find(node.type->id, *node.id));
-    if (!pointer) return Unit{};
-    BRAID_ASSIGN(const auto stored, image.read(node.type->id, *pointer));
-    table::RowImage given;
-    given.values.resize(node.type->properties.size());
-    for (auto& [index, value] : node.assigned) given.values[index] = std::move(value);
-    const std::vector<std::string> labels = table::labels_or_type(stored.row);
-    if (labels.empty() || table::has_label_or_type(given, labels)) return Unit{};
-    if (exempt != nullptr) {
-      BRAID_ASSIGN(const auto known, exempt->find(node.type->id, *node.id));
-      if (known) return Unit{};
-    }
-    const std::string label = table::shown_type_name(*node.type, given);
-    return rows.locate(
-        Error(ErrorCode::key_conflict,
-              fmt::format("the id \"{}\" of this {} belongs to a node labelled {}",
-                          tabular::excerpt_of(*node.id), label, labels.front()))
-            .with("row", node.ordinal)
-            .with("remedy",
-                  fmt::format(
-                      "all labels share one set of ids; give this table an ID space, as in <rename "
-                      "'id=id:ID({})'>, or add a :LABEL column if these are the same nodes"_refs,
-                      base::is_identifier(label) ? label : "NAME")));
-  });
 }
 
 }  // namespace braid::write

@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <map>
-#include <set>
 
 #include "braid/input.h"
 #include "txn/write/load_input.h"
@@ -17,12 +16,6 @@ namespace braid::write {
 /// options of the sources with InputOptions::create_nodes, by their indexes.
 Status create_missing_nodes(const LoadTarget& target, const table::Image& image,
                             const std::map<std::size_t, InputOptions>& sources);
-
-/// Fails if a schemaless node of these sources has the id of a stored node with other labels.
-/// The nodes that `exempt` has may have been relabelled.
-Status check_implied_labels(const LoadRows& rows, const table::Image& image,
-                            const std::set<std::size_t>& sources,
-                            const table::Image* exempt = nullptr);
 
 /// Whether the id of a node of a schemaless graph begins with `prefix`.
 Result<bool> has_node_with_prefix(const table::Image& image, const std::string& prefix);

@@ -65,7 +65,7 @@ Status PieceBuilder::next_row() {
 Status PieceBuilder::add_block(std::size_t block) {
   BRAID_ASSIGN(const LoadRows::BlockRows rows, plan_.rows.block(block));
   for (std::size_t i = 0; i < rows.packed->size(); ++i) {
-    const table::PackedRow row(rows.packed->row_bytes(i));
+    const table::PackedRow row = rows.packed->row(i);
     if (rows.packed->types()[row.type_number] != &type_) continue;
     origin_.ordinal = rows.first_ordinal + i;
     if (origin_.ordinal > context_.error.ordinal()) break;
@@ -75,7 +75,7 @@ Status PieceBuilder::add_block(std::size_t block) {
   return Unit{};
 }
 
-Status PieceBuilder::add(std::string_view id, std::string_view packed, std::size_t ordinal) {
+Status PieceBuilder::add(std::string_view id, const table::PackedRow& row, std::size_t ordinal) {
   if (ordinal > context_.error.ordinal()) return next_row();
   if (id == previous_id_ && !id.empty()) {
     context_.error.add(ordinal, table::occurs_twice(type_, id, ordinal));
@@ -85,8 +85,7 @@ Status PieceBuilder::add(std::string_view id, std::string_view packed, std::size
   BRAID_ASSIGN(const table::RowPointer* const pointer, find_stored(id));
   BRAID_TRY(next_row());
   origin_.ordinal = ordinal;
-  const table::PackedRow row(packed);
-  if (row.generated_id.empty()) {  // no other row or transaction knows a generated id
+  if (!row.generated_id) {  // no other row or transaction knows a generated id
     if (!is_edge_) BRAID_TRY(checks_.add_node(table_, id));
     if (plan_.has_keys && !table_.is_overwritten)
       out_.keys.push_back(state::row_version_prefix(type_.id, plan_.image.branch(), id));
@@ -152,7 +151,7 @@ Status PieceBuilder::add_new(std::string_view id, const table::PackedRow& packed
   if (table::copy_unique_values(type_, *view, change_.row))
     BRAID_TRY(uniques_.take(change_.row, origin_.ordinal));
   BRAID_TRY(note_insert(id, packed.src, packed.dst));
-  BRAID_TRY(prepare_file(packed.values.size()));
+  BRAID_TRY(prepare_file(packed.size_bytes()));
   if (file_ == nullptr) return Unit{};
   return file_->writer().insert(*view);
 }
@@ -201,7 +200,7 @@ Status PieceBuilder::add_values(const table::PackedRow& packed, const table::Row
   hash_.replace(type_, is_edge_, pointer != nullptr ? &stored.row : nullptr, &row);
   BRAID_TRY(uniques_.take(row, origin_.ordinal));
   BRAID_TRY(pointer != nullptr ? note_update(stored.row) : note_insert(row.id, row.src, row.dst));
-  BRAID_TRY(prepare_file(packed.values.size()));
+  BRAID_TRY(prepare_file(packed.size_bytes()));
   return write_change();
 }
 

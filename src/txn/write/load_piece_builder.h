@@ -84,7 +84,7 @@ class PieceBuilder {
   /// Call it first if the table needs a sort.
   Status begin(std::string_view first_id);
   /// The rows come in the order of their ids, and then of their ordinals.
-  Status add(std::string_view id, std::string_view packed, std::size_t ordinal);
+  Status add(std::string_view id, const table::PackedRow& row, std::size_t ordinal);
   /// Removes a stored edge that moves to another table, unless add() was just called with its id.
   Status add_departure(std::string_view id);
   /// Adds the table's rows of a block. Requires: the table needs no sort.

@@ -12,17 +12,13 @@
 #include "base/env/random.h"
 #include "storage/table/row_filter.h"
 #include "txn/write/load_piece_builder.h"
+#include "txn/write/load_sorted_rows.h"
 
 namespace braid::write {
 namespace {
 
-// Of a larger row, only the id is sorted. The row is then read from its block.
-constexpr std::size_t kSortedRowBytesMax = std::size_t{128} << 10U;
-
 // Unique entries stay in memory after the load has returned, until they are applied.
 constexpr std::uint64_t kUniqueBytesMax = std::uint64_t{16} << 20U;
-// The order of the record for an edge that leaves its table. It follows the rows with the same id.
-constexpr std::uint64_t kDepartureOrder = UINT64_MAX;
 
 struct Piece {
   const TablePlan* table = nullptr;
@@ -158,8 +154,9 @@ class Stager {
     for (const schema::RecordType* type : rows.packed->types())
       readers.emplace_back(table_to_sort(*type, of_edges), *type);
     std::string key;
+    SortPayloads payloads(plan_.rows, block, *rows.packed);
     for (std::size_t i = 0; i < rows.packed->size(); ++i) {
-      const table::PackedRow row(rows.packed->row_bytes(i));
+      const table::PackedRow row = rows.packed->row(i);
       auto& [table, reader] = readers[row.type_number];
       if (table == nullptr) continue;
       const std::size_t ordinal = rows.first_ordinal + i;
@@ -176,9 +173,8 @@ class Stager {
         }
         table->make_key(*made, key);
       }
-      const std::string_view bytes = rows.packed->row_bytes(i);
-      BRAID_TRY(writer.add({key, ordinal, bytes.size() > kSortedRowBytesMax ? "" : bytes}));
-      if (of_edges && options_.build.mode == table::WriteMode::replace && row.generated_id.empty())
+      BRAID_TRY(writer.add({key, ordinal, payloads.of(i)}));
+      if (of_edges && options_.build.mode == table::WriteMode::replace && !row.generated_id)
         BRAID_TRY(add_departures(
             *table->edge, std::string_view(key).substr(TablePlan::kPrefixBytes), departures));
     }
@@ -233,14 +229,7 @@ class Stager {
     for (const TablePlan::Block& block : piece.blocks) BRAID_TRY(builder.add_block(block.index));
     if (piece.table->needs_sort) {
       BRAID_TRY(builder.begin(id_in(piece.range.begin)));
-      BRAID_TRY(sorted.scan(piece.range, [&](const env::RecordSorter::Record& row) -> Status {
-        if (row.order == kDepartureOrder) return builder.add_departure(id_in(row.key));
-        if (!row.payload.empty()) return builder.add(id_in(row.key), row.payload, row.order);
-        BRAID_TRY(options_.go_on());
-        BRAID_ASSIGN(const LoadRows::BlockRows rows, plan_.rows.block_with(row.order));
-        return builder.add(id_in(row.key), rows.packed->row_bytes(row.order - rows.first_ordinal),
-                           row.order);
-      }));
+      BRAID_TRY(add_sorted_rows(plan_, sorted, piece.range, builder));
     }
     if (piece.is_last) return builder.finish(std::nullopt);
     return builder.finish(id_in(piece.range.end));

@@ -39,6 +39,12 @@ struct Counts {
 Counts count(const table::PackedBlock& block) {
   Counts counts;
   for (const schema::RecordType* type : block.types()) counts.types.push_back({type});
+  if (block.columns() != nullptr) {
+    const auto rows = static_cast<std::uint32_t>(block.size());
+    counts.types.front() = {&block.type(0), rows, block.is_drawn(0) ? 0 : rows,
+                            static_cast<std::uint32_t>(block.size_bytes()), block.is_edge(0)};
+    return counts;
+  }
   for (std::size_t i = 0; i < block.size(); ++i) {
     LoadRows::TypeRows& part = counts.types[block.type_number(i)];
     if (part.rows++ == 0) part.is_edge = block.is_edge(i);
@@ -52,6 +58,16 @@ Counts count(const table::PackedBlock& block) {
 }  // namespace
 
 Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) {
+  BRAID_TRY(take(std::move(blocks), crew));
+  return spill_taken();
+}
+
+Status LoadRows::spill_taken() {
+  for (const std::size_t index : std::exchange(unspilled_, {})) BRAID_TRY(spill(blocks_[index]));
+  return Unit{};
+}
+
+Status LoadRows::take(std::vector<load::RowBlock> blocks, const env::Crew& crew) {
   // Ids ascend with the rows, whoever writes them down.
   std::vector<Counts> counts(blocks.size());
   for (std::size_t i = 0; i < blocks.size(); ++i) {
@@ -90,7 +106,7 @@ Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) 
     if (bytes_in_memory_ + bytes <= memory_bytes_max_) {
       bytes_in_memory_ += bytes;
     } else {
-      BRAID_TRY(spill(block));  // G9
+      unspilled_.push_back(blocks_.size());  // G9
     }
     blocks_.push_back(std::move(block));
   }
@@ -168,7 +184,7 @@ Status LoadRows::replace_rows(Block& block, table::PackedBlock rows) {
 
 Status LoadRows::spill(Block& block) {
   if (!run_) run_.emplace(store_, env::make_ulid(env_.clock, env_.random));
-  std::string bytes = block.packed->packed();
+  std::string bytes = block.packed->packed(block.places.size() * kPlaceBytes);
   block.packed_bytes = bytes.size();
   bytes += bytes_of_places(block.places);
   BRAID_ASSIGN(block.at, run_->append(bytes));
@@ -251,6 +267,7 @@ Status LoadRows::for_each(bool of_edges, const RowVisitor& visit) const {
 
 std::vector<LoadRows::Block> LoadRows::take_blocks() {
   types_.clear();
+  unspilled_.clear();
   size_ = named_[0] = named_[1] = 0;
   bytes_ = built_bytes_ = bytes_in_memory_ = 0;
   return std::exchange(blocks_, {});

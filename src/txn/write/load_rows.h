@@ -53,6 +53,9 @@ class LoadRows {
   void limit(std::function<Status()> check) { check_limit_ = std::move(check); }
   /// Draws the ids that rows need. Errors: those of the private file.
   Status add(std::vector<load::RowBlock> blocks, const env::Crew& crew);
+  /// These are the two halves of add(), so that a reader can decode more rows during the second.
+  Status take(std::vector<load::RowBlock> blocks, const env::Crew& crew);
+  Status spill_taken();
 
   /// Whether the table of some edge depends on the types in which its endpoints exist.
   bool has_unknown_endpoints() const;
@@ -64,7 +67,7 @@ class LoadRows {
   std::size_t size() const { return size_; }
   /// The number of nodes, or of edges.
   std::size_t size(bool of_edges) const;
-  bool is_in_memory() const { return !run_; }
+  bool is_in_memory() const { return !run_ && unspilled_.empty(); }
   /// What the rows take, wherever they are.
   std::uint64_t bytes() const { return bytes_; }
   /// What the elements of lists and objects take in addition, once the rows are built.
@@ -107,6 +110,11 @@ class LoadRows {
   /// Errors: those of the private file.
   Result<BlockRows> block(std::size_t index) const;
   Result<BlockRows> block_with(std::size_t ordinal) const;
+  /// Null if the block is spilled.
+  const table::PackedBlock* resident(std::size_t index) const {
+    return blocks_[index].packed.get();
+  }
+  std::size_t first_ordinal(std::size_t index) const { return blocks_[index].first_row; }
 
   /// Says where the row of a validation error stands: it has a detail "row".
   Error locate(const Error& error) const;
@@ -161,6 +169,8 @@ class LoadRows {
   /// The file whose rows are being added.
   std::size_t file_ = 0;
   std::vector<Block> blocks_;
+  /// The blocks that spill_taken() will spill.
+  std::vector<std::size_t> unspilled_;
   std::set<const schema::RecordType*> types_;
   std::vector<table::EmptiedType> emptied_;
   std::size_t size_ = 0;

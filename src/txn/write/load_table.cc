@@ -36,7 +36,7 @@ void fill_window(tabular::TableSource& table, const TableDecoding& decoding, std
 Status decode_chunk(tabular::Chunk& chunk, tabular::RowMapper& mapper,
                     const TableDecoding& decoding, DecodedRows& out) {
   const bool skips_bad_rows = decoding.skips_bad_rows;
-  load::BlockBuilder blocks;
+  load::BlockBuilder blocks(/*in_columns=*/true);
   tabular::MappedRows mapped;
   mapped.good = [&](const tabular::Row& source, load::LoadRow& row) {
     row.line = source.line;
@@ -60,8 +60,11 @@ Status decode_chunk(tabular::Chunk& chunk, tabular::RowMapper& mapper,
         place);
     return skips_bad_rows || out.bad.size() < kBadRowsReported;
   };
-  if (skips_bad_rows)
+  if (skips_bad_rows) {
     mapped.bad_node = [&](tabular::BadNode node) { out.bad_nodes.push_back(std::move(node)); };
+  } else {
+    mapped.columns = [&](const auto& rows, std::uint64_t line) { blocks.add(rows, line); };
+  }
   Status status = mapper.map(chunk, mapped, out.warnings);
   out.blocks = std::move(blocks).take();
   return status;
@@ -89,28 +92,32 @@ Status decode_table(tabular::TableSource& table, tabular::RowMapper& mapper,
                                             kChunksPerThread * decoding.crew.threads())
                   : 1;
   fill_window(table, decoding, std::min(chunks_max, decoding.crew.threads()), window);
-  for (;;) {
+  for (bool is_first = true;; is_first = false) {
     const std::size_t count = window.chunks.size();
     std::vector<DecodedRows> decoded(count);
     std::vector<Status> statuses(count, Unit{});
     ChunkWindow ahead;
-    const std::size_t readers = window.is_last ? 0 : 1;
+    Status status = Unit{};
+    // One more task reads ahead and stores the earlier rows. A small input needs none.
+    const std::size_t readers = window.is_last && is_first ? 0 : 1;
     decoding.crew.run(readers + count, [&](std::size_t task) {
       if (task < readers) {
-        fill_window(table, decoding, chunks_max, ahead);
+        status = decoding.store();
+        if (!window.is_last) fill_window(table, decoding, chunks_max, ahead);
         return;
       }
       const std::size_t i = task - readers;
       statuses[i] = decode_chunk(*window.chunks[i], mapper, decoding, decoded[i]);
     });
-    Status status = Unit{};
     for (std::size_t i = 0; i < count && status; ++i) {
       append_decoded(std::move(decoded[i]), all);
       status = statuses[i];
     }
     BRAID_TRY(decoding.take(std::exchange(all, {})));
-    if (!status) return status;
-    if (window.is_last) return window.status;
+    if (!status || window.is_last) {
+      BRAID_TRY(decoding.store());
+      return status ? window.status : status;
+    }
     window = std::move(ahead);
   }
 }

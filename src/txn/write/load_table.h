@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decodes the chunks of a table into packed rows, on several threads.
+// Decodes the chunks of a table into blocks of rows, on several threads.
 // Layer: write.
 // Threads: runs on the caller's thread and its crew.
 #pragma once
@@ -37,6 +37,8 @@ struct TableDecoding {
   std::function<std::uint64_t()> bytes_read;
   /// Runs on the caller's thread, while the table is not being read.
   std::function<Status(DecodedRows)> take;
+  /// Completes take(). It runs on any thread, while later chunks are decoded.
+  std::function<Status()> store;
   /// An endpoint that cannot be a key goes to `invalid_keys` instead of `bad`.
   bool skips_dangling = false;
 };

@@ -233,6 +233,11 @@ Result<bool> is_stored_as(const table::Image& image, const NodeKind& kind, const
   BRAID_ASSIGN(const auto pointer, image.find(kind.type->id, id));
   if (!pointer || !kind.type->is_schemaless || id.starts_with(kind.prefix))
     return pointer.has_value();
+  if (const auto* const row = std::get_if<table::FragmentPointer>(&pointer->place)) {
+    std::vector<std::string_view> labels;
+    BRAID_TRY(row->fragment->labels(row->place, labels));
+    return std::ranges::count(labels, kind.label) > 0;
+  }
   BRAID_ASSIGN(const table::StoredRow stored, image.read(kind.type->id, *pointer));
   return RowFields(*kind.type, stored.row).has_label(kind.label);
 }

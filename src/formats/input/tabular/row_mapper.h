@@ -24,6 +24,8 @@ struct MappedRows {
   std::function<bool(const Row& source, Error error)> bad;
   /// Optional. Precedes `bad` for a row that may be a node of a typed graph.
   std::function<void(BadNode)> bad_node = {};
+  /// Optional. It may receive all rows of a frame's chunk at once, instead of `good`.
+  std::function<void(const table::ColumnRows&, std::uint64_t first_line)> columns = {};
 };
 
 /// The ID space that inference gives a label of a schemaless graph if its ids clash. Later loads

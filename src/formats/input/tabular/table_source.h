@@ -17,6 +17,7 @@
 #include "braid/input.h"
 #include "braid/result.h"
 #include "braid/value.h"
+#include "storage/table/column_block.h"
 
 namespace braid::tabular {
 
@@ -86,6 +87,11 @@ class Chunk {
   virtual std::string text_of(const Row& row) = 0;
   /// Returns to the first row, or returns false if it cannot. Chunks with text cells can.
   virtual bool rewind() { return false; }
+  /// The cells of a column, for all rows at once. Nothing unless the rows are numbered
+  /// consecutively, none has a fault in this column, and its cells are kNull, kString or kValue.
+  virtual std::optional<table::CellColumn> copy_column(std::size_t /*column*/) {
+    return std::nullopt;
+  }
   /// Whether the rows are JSON objects, whose members may differ.
   virtual bool is_json() const { return false; }
 };

@@ -36,7 +36,12 @@ constexpr std::pair<std::string_view, std::string_view> kCodesOfSigns[] = {
 constexpr std::string_view kNumberBytes = "0123456789 +-()";
 
 bool is_listed_currency(std::string_view list, std::string_view text) {
-  return !text.empty() && list.find(' ' + std::string(text) + ' ') != std::string_view::npos;
+  if (text.empty() || text.front() == ' ') return false;
+  for (std::size_t at = list.find(text); at != std::string_view::npos;
+       at = list.find(text, at + 1)) {
+    if (list[at - 1] == ' ' && list.substr(at + text.size()).starts_with(' ')) return true;
+  }
+  return false;
 }
 
 /// Whether the text is a currency's sign, perhaps with a country, as in HK$.
@@ -57,6 +62,7 @@ bool is_currency_sign(std::string_view text) {
 
 /// Empty if the text is no unit.
 std::string_view unit_written_as(std::string_view text) {
+  if (text.empty()) return {};
   for (const auto& [sign, code] : kCodesOfSigns) {
     if (text == sign) return code;
   }
@@ -87,6 +93,22 @@ std::string with_ascii_marks(std::string_view text) {
     text.remove_prefix(size);
   }
   return out;
+}
+
+/// A unit has at most three ASCII letters, and no letter stands between the digits of a number.
+bool has_other_letters(std::string_view text) {
+  constexpr std::size_t kUnitLettersMax = 3;
+  std::size_t run = 0;
+  bool has_digit = false;
+  bool has_letter_after_digit = false;
+  for (const char c : text) {
+    const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    run = is_letter ? run + 1 : 0;
+    if (run > kUnitLettersMax || (has_letter_after_digit && base::is_digit(c))) return true;
+    has_digit = has_digit || base::is_digit(c);
+    has_letter_after_digit = has_letter_after_digit || (has_digit && is_letter);
+  }
+  return false;
 }
 
 /// Removes the units and signs around a number, from the outside in.
@@ -193,7 +215,7 @@ class AmountPeeler {
 std::optional<WrittenAmount> split_amount(std::string_view text) {
   constexpr std::size_t kAmountBytesMax = 64;
   if (text.size() < 2 || text.size() > kAmountBytesMax ||
-      (base::is_digit(text.front()) && base::is_digit(text.back())) ||
+      (base::is_digit(text.front()) && base::is_digit(text.back())) || has_other_letters(text) ||
       text.find_first_of("0123456789-") == std::string_view::npos)
     return std::nullopt;
   return AmountPeeler(with_ascii_marks(text)).run();

@@ -215,9 +215,8 @@ Result<std::optional<table::StoredRow>> TableReader::copy_of(Element element) co
     const table::RowNumber number = number_of(element);
     if (const table::RowImage* const delta = rows_->delta(number))
       return std::optional(table::StoredRow{rows_->delta_stamp(number), *delta});
-    const table::RowBlock& block = rows_->base()->block_of(number);
-    BRAID_ASSIGN(table::FragmentRow read, block.source->read({block.batch, number - block.first}));
-    return std::optional(table::StoredRow{read.stamp.value_or(block.pinned), std::move(read.row)});
+    BRAID_ASSIGN(table::StoredRow stored, rows_->base()->read(number));
+    return std::optional(std::move(stored));
   }
   const std::optional<table::RowPointer>& pointer = local(element).pointer;
   if (!pointer) return std::nullopt;

@@ -39,6 +39,24 @@ index::LabelTest read_label_test(base::ByteReader& in) {
   return test;
 }
 
+/// Null unless the edges of all these types are stored apart, and are intact.
+Result<std::shared_ptr<const index::TopologyBase>> stored_edges_of(
+    const std::vector<std::string>& types, const index::EdgesByType& stored,
+    const std::shared_ptr<const index::TopologyBase>& whole, const table::MayGoOn& may_go_on) {
+  std::vector<std::shared_ptr<const index::FragmentTopology>> parts;
+  for (const std::string& name : std::set(types.begin(), types.end())) {
+    const index::EdgesByType::Type* const type = stored.find({&name, 1});
+    if (type != nullptr && type->file.empty()) return whole;
+    if (type == nullptr || parts.emplace_back(stored.lists_of(*type)) == nullptr)
+      return std::shared_ptr<const index::TopologyBase>();
+  }
+  index::TopologyBase base{parts.front(), whole->rows};
+  if (parts.size() > 1) {
+    BRAID_ASSIGN(base.lists, index::merged_lists(parts, may_go_on));
+  }
+  return std::make_shared<const index::TopologyBase>(std::move(base));
+}
+
 }  // namespace
 
 ViewCache::Key DerivedViews::labelled_rows(TableId table, const index::LabelTest& labels) {
@@ -239,13 +257,8 @@ Result<ViewCache::Version> DerivedViews::make_selected_edges(const Key& key,
       if (type != nullptr && like->base()->rows == whole->base()->rows &&
           index::passes(labels, type->labels[selection.sources != nullptr ? 0 : 1]))
         arrays = like->base();
-    } else if (arrays == nullptr && type != nullptr) {
-      if (type->file.empty()) {
-        arrays = whole->base();
-      } else if (const auto lists = stored->lists_of(*type)) {
-        arrays = std::make_shared<const index::TopologyBase>(
-            index::TopologyBase{lists, whole->base()->rows});
-      }
+    } else if (arrays == nullptr && stored != nullptr && !types.empty()) {
+      BRAID_ASSIGN(arrays, stored_edges_of(types, *stored, whole->base(), may_go_on_));
     }
     if (arrays == nullptr) {
       BRAID_ASSIGN(arrays, selection.filter(like->base(), may_go_on_));

@@ -223,7 +223,7 @@ class BatchChunk final : public Chunk {
         plain_[i].read(index_, row.cells[i]);
         continue;
       }
-      const Fault fault = decode(decoder, i, row.cells[i]);
+      const Fault fault = decode(decoder, i, index_, row.cells[i]);
       if (fault == Fault::kNone) {
         if (selection_.origins[i].is_extended) read_extended(i, row);
         continue;
@@ -236,6 +236,31 @@ class BatchChunk final : public Chunk {
       row.cells.back() = {.kind = Cell::Kind::kValue, .value = selection_.range->at(row.line - 1)};
     ++index_;
     return true;
+  }
+
+  std::optional<table::CellColumn> copy_column(std::size_t column) override {
+    if (plain_.empty()) find_plain_columns();
+    if (plain_[column].is_usable()) return plain_[column].copy(begin_, end_);
+    table::CellColumn cells;
+    const bool is_range = selection_.range && column + 1 == plain_.size();
+    if (is_range || selection_.origins[column].is_extended) return std::nullopt;
+    Cell cell;
+    for (std::uint64_t row = begin_; row < end_; ++row) {
+      // With this share for each cell, no row is too large.
+      CellDecoder decoder((selection_.row_bytes_max - plain_bytes_) / plain_.size());
+      if (decode(decoder, column, row, cell) != Fault::kNone) return std::nullopt;
+      const bool is_text = cells.kind() == table::CellKind::kText;
+      if (cell.kind == Cell::Kind::kNull) {
+        cells.add_null();
+      } else if (cell.kind == Cell::Kind::kString &&
+                 (is_text || cells.kind() == table::CellKind::kNull)) {
+        cells.add_text(cell.text);
+      } else if (cell.kind != Cell::Kind::kValue || cell.value.is<std::string>() ||
+                 !cells.add(cell.value)) {
+        return std::nullopt;
+      }
+    }
+    return cells;
   }
 
   bool rewind() override {
@@ -294,7 +319,7 @@ class BatchChunk final : public Chunk {
     if (!read && !row.fault) row.fault = in_cell(read.error(), column, row);
   }
 
-  Fault decode(CellDecoder& decoder, std::size_t column, Cell& cell) {
+  Fault decode(CellDecoder& decoder, std::size_t column, std::uint64_t row, Cell& cell) {
     const Selection::Origin& origin = selection_.origins[column];
     if (origin.field == nullptr) {
       cell.kind = Cell::Kind::kNull;
@@ -302,7 +327,7 @@ class BatchChunk final : public Chunk {
     }
     std::string& scratch = scratch_[column];
     const Fault fault =
-        decoder.decode(*origin.field, batch_->arrays[origin.array], index_, cell, scratch);
+        decoder.decode(*origin.field, batch_->arrays[origin.array], row, cell, scratch);
     if (origin.is_json && cell.kind == Cell::Kind::kValue) {
       scratch.clear();
       columnar::append_plain_json(scratch, cell.value);

@@ -17,6 +17,23 @@ PlainCells::PlainCells(const Field& field, const ArrayView& array, std::uint64_t
   }
 }
 
+table::CellColumn PlainCells::copy(std::uint64_t begin, std::uint64_t end) const {
+  table::CellColumn cells;
+  cells.reserve(end - begin);
+  for (std::uint64_t row = begin; row < end; ++row) {
+    if (is_null(row)) {
+      cells.add_null();
+    } else if (kind_ == Kind::kString) {
+      cells.add_text(text_at(row));
+    } else if (kind_ == Kind::kFloat) {
+      cells.add_float(item_at<double>(row));
+    } else {
+      cells.add_integer(table::CellKind::kInt64, item_at<std::int64_t>(row));
+    }
+  }
+  return cells;
+}
+
 bool PlainCells::check_strings(std::uint64_t begin, std::uint64_t end) {
   const std::uint64_t first = offset_at(begin);
   const std::uint64_t last = offset_at(end);

@@ -27,13 +27,11 @@ class PlainCells {
   /// Requires: it is usable, and the row is in its range.
   void read(std::uint64_t row, Cell& cell) const {
     cell.text = {};
-    if (!validity_.empty() &&
-        (static_cast<std::uint8_t>(validity_[row / 8]) & (1U << (row % 8))) == 0) {
+    if (is_null(row)) {
       cell.kind = Cell::Kind::kNull;
     } else if (kind_ == Kind::kString) {
       cell.kind = Cell::Kind::kString;
-      const std::uint64_t begin = std::min(offset_at(row), text_.size());
-      cell.text = text_.substr(begin, offset_at(row + 1) - begin);
+      cell.text = text_at(row);
     } else {
       cell.kind = Cell::Kind::kValue;
       if (kind_ == Kind::kFloat) {
@@ -43,8 +41,18 @@ class PlainCells {
       }
     }
   }
+  /// The same for a range of rows.
+  table::CellColumn copy(std::uint64_t begin, std::uint64_t end) const;
 
  private:
+  bool is_null(std::uint64_t row) const {
+    return !validity_.empty() &&
+           (static_cast<std::uint8_t>(validity_[row / 8]) & (1U << (row % 8))) == 0;
+  }
+  std::string_view text_at(std::uint64_t row) const {
+    const std::uint64_t begin = std::min(offset_at(row), text_.size());
+    return text_.substr(begin, offset_at(row + 1) - begin);
+  }
   template <class T>
   T item_at(std::uint64_t row) const {
     T item = 0;

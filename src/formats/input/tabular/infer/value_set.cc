@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <charconv>
+#include <functional>
 #include <iterator>
 
 #include "base/util/hash.h"
+#include "base/util/radix_sort.h"
 #include "formats/input/tabular/mapping/cells.h"
 
 namespace braid::tabular::infer {
@@ -32,7 +34,7 @@ void ValueSet::add(std::string_view text) {
 
 void ValueSet::compact() {
   const auto middle = hashes_.begin() + static_cast<std::ptrdiff_t>(sorted_);
-  std::sort(middle, hashes_.end());
+  base::radix_sort(std::span(hashes_).subspan(sorted_), std::identity());
   std::inplace_merge(hashes_.begin(), middle, hashes_.end());
   const auto end = std::unique(hashes_.begin(), hashes_.end());
   has_duplicates_ = has_duplicates_ || end != hashes_.end();
@@ -61,13 +63,22 @@ ValueSet ValueSet::without(const ValueSet& other) const {
 
 std::size_t ValueSet::count_shared(const ValueSet& other) const {
   if (other.size() < size()) return other.count_shared(*this);
-  const bool is_much_smaller = size() < other.size() / 16;
   std::size_t count = 0;
-  auto at = other.hashes_.begin();
-  for (const std::uint64_t hash : hashes_) {
-    if (is_much_smaller) at = std::lower_bound(at, other.hashes_.end(), hash);
-    while (at != other.hashes_.end() && *at < hash) ++at;
-    if (at != other.hashes_.end() && *at == hash) ++count;
+  if (size() < other.size() / 16) {
+    auto at = other.hashes_.begin();
+    for (const std::uint64_t hash : hashes_) {
+      at = std::lower_bound(at, other.hashes_.end(), hash);
+      if (at != other.hashes_.end() && *at == hash) ++count;
+    }
+    return count;
+  }
+  // The order of two hashes cannot be predicted, so the merge has no branch.
+  for (std::size_t left = 0, right = 0; left < size() && right < other.size();) {
+    const std::uint64_t own = hashes_[left];
+    const std::uint64_t theirs = other.hashes_[right];
+    count += static_cast<std::size_t>(own == theirs);
+    left += static_cast<std::size_t>(own <= theirs);
+    right += static_cast<std::size_t>(theirs <= own);
   }
   return count;
 }

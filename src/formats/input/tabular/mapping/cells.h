@@ -4,6 +4,7 @@
 // Threads: pure functions.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -23,9 +24,8 @@ std::string excerpt_of(std::string_view text);
 inline bool is_plain_integer(std::string_view text) {
   if (text == "0") return true;
   if (text.starts_with('-')) text.remove_prefix(1);
-  bool is_plain = !text.empty() && text.front() != '0';
-  for (const char c : text) is_plain = is_plain && c >= '0' && c <= '9';
-  return is_plain;
+  return !text.empty() && text.front() != '0' &&
+         std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
 load::ValueProblem cell_problem(std::string message, std::string expected, std::string remedy = {});

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -140,6 +141,17 @@ Set of_value(const Value& value) {
   Set elements = kScalars | kString;
   for (const Value& element : *list) elements &= of_value(element);
   return lists_of(elements) | kDocument;
+}
+
+/// The types that are known to take this value of a frame without a warning.
+Set of_exact_number(const Value& value) {
+  constexpr std::int64_t kExactMax = std::int64_t{1} << 53U;
+  if (const auto* const real = value.as<double>())
+    return kFloat | (std::isfinite(*real) ? kJson : 0);
+  const auto* const integer = value.as<std::int64_t>();
+  if (integer == nullptr) return 0;
+  const bool is_exact = *integer > -kExactMax && *integer < kExactMax;
+  return kSigned | kJson | (*integer >= 0 ? kUnsigned : 0) | (is_exact ? kFloat : 0);
 }
 
 Set of_header(const HeaderField& field) {
@@ -349,6 +361,12 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
     return;
   }
   ++values_;
+  if (cell.kind == Cell::Kind::kValue && values_ > 1 && field.declared.empty() && required_ == 0 &&
+      (!declared_ || declared_->shape == columnar::Shape::scalar) &&
+      (candidates_ & ~candidate::of_exact_number(cell.value)) == 0 && candidates_ != 0) {
+    ++typed_values_;
+    return;
+  }
   if (candidate::is_empty_list(cell)) ++empty_lists_;
   if (field.declared.empty() && holds_decimals(cell, column)) {
     add_decimal(cell, field, column, line);

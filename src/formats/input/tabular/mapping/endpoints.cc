@@ -86,6 +86,25 @@ std::optional<Error> EndpointReader::read(const Row& row, load::LoadRow& out) {
   return std::nullopt;
 }
 
+bool EndpointReader::take(std::span<const table::CellColumn> cells, table::ColumnRows& out) const {
+  for (const Side& side : sides_) {
+    if (side.types.size() != 1 || side.type_column != kNoColumn || side.is_translated) return false;
+    const schema::NodeType& type = *side.types.front();
+    const table::CellKind kind = cells[side.column].kind();
+    const bool has_text_ids =
+        !type.is_keyed() ||
+        (type.key.size() == 1 &&
+         type.properties[type.key.front().property].type.kind == columnar::ScalarKind::string);
+    const bool are_ids = kind == table::CellKind::kText
+                             ? has_text_ids
+                             : kind == table::CellKind::kInt64 && side.keeps_integers;
+    std::optional<table::CellColumn> ids = are_ids ? cells[side.column].as_ids("") : std::nullopt;
+    if (!ids) return false;
+    (&side == sides_.data() ? out.sources : out.targets) = *std::move(ids);
+  }
+  return true;
+}
+
 EndpointReader::Problem EndpointReader::read_side(Side& side, const Row& row, std::string& id) {
   const Cell& cell = row.cells[side.column];
   if (table_.header.lacks(cell)) return null_endpoint_problem();

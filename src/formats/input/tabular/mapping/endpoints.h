@@ -7,6 +7,7 @@
 #include <array>
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,9 @@ class EndpointReader {
 
   /// Sets `from`, `to`, `edge_type` and `unknown_endpoints`. An error concerns only this row.
   std::optional<Error> read(const Row& row, load::LoadRow& out);
+  /// Sets the sources and targets of all rows of a chunk, which has these cells. Returns false
+  /// unless the cells are the ids themselves, and all rows belong to the table of the first.
+  bool take(std::span<const table::CellColumn> cells, table::ColumnRows& out) const;
 
  private:
   using Problem = std::optional<load::ValueProblem>;

@@ -18,6 +18,7 @@
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
+#include "formats/input/tabular/mapping/frame_columns.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
@@ -51,11 +52,12 @@ class SchemalessRows {
         to_space_(header_.endpoint_space(false)) {}
 
   Status run(Chunk& chunk, const MappedRows& out) {
-    for (;;) {
+    for (bool is_first = true;; is_first = false) {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
       if (!has_row) return Unit{};
       if (header_.skips(row_)) continue;
       const std::optional<Error> fault = row_.fault ? row_.fault : convert();
+      if (is_first && !fault && take_columns(chunk, out)) return Unit{};
       if (!(fault ? out.bad(row_, *fault) : out.good(row_, out_))) return Unit{};
     }
   }
@@ -112,6 +114,51 @@ class SchemalessRows {
     set_names(out_.assigned[0].second);
     Value& data = out_.assigned[1].second;
     return table_.document == kNoColumn ? read_columns(data) : read_exported(data = Value());
+  }
+
+  /// Passes on all rows at once if read_columns() would change none of their cells.
+  bool take_columns(Chunk& chunk, const MappedRows& out) {
+    if (table_.document != kNoColumn || !has_short_names()) return false;
+    std::optional<FrameColumns> frame = FrameColumns::of(chunk, header_, out_, out);
+    if (!frame) return false;
+    table::ColumnRows& rows = frame->rows;
+    if (rows.fields.size() != table_.properties.size() ||
+        (table_.id != kNoColumn && !take_ids(frame->cells[table_.id], id_space_, rows.ids)))
+      return false;
+    if (rows.is_edge && (!take_ids(frame->cells[header_.from], from_space_, rows.sources) ||
+                         !take_ids(frame->cells[header_.to], to_space_, rows.targets)))
+      return false;
+    for (std::size_t i = 0; i < rows.fields.size(); ++i) {
+      table::CellColumn& cells = frame->cells[table_.properties[i]];
+      if (!keeps_cells(table_.properties[i], cells)) return false;
+      cells.widen_integers();
+      rows.fields[i].cells = std::move(cells);
+    }
+    out.columns(rows, row_.line);
+    return true;
+  }
+
+  /// As read_id().
+  static bool take_ids(const table::CellColumn& cells, const std::string& space,
+                       table::CellColumn& out) {
+    for (std::size_t i = 0; cells.kind() == table::CellKind::kText && i < cells.size(); ++i) {
+      if (space.starts_with('~') && cells.text(i).starts_with(space)) return false;
+    }
+    std::optional<table::CellColumn> ids = cells.as_ids(space.empty() ? "" : space + ':');
+    if (ids) out = *std::move(ids);
+    return ids.has_value();
+  }
+
+  bool keeps_cells(std::size_t column, const table::CellColumn& cells) const {
+    using columnar::ScalarKind;
+    if (!header_.fields[column].declared.empty() || columns_[column].restore) return false;
+    const std::optional<columnar::PropertyType>& planned = table_.types[column];
+    switch (cells.kind()) {
+      case table::CellKind::kText: return columns_[column].type && is_short(cells.text_bytes());
+      case table::CellKind::kInt64: return !planned || planned->kind != ScalarKind::f64;
+      case table::CellKind::kFloat: return !planned || planned->kind != ScalarKind::i64;
+      default: return true;
+    }
   }
 
   void set_names(Value& out) {
@@ -171,8 +218,9 @@ class SchemalessRows {
   }
 
   /// A row of such names and values is within the size limit of a document.
-  bool is_short(std::string_view text) const {
-    return (text.size() + sizeof(std::uint64_t)) * columns_.size() < columnar::kValueBytesMax / 2;
+  bool is_short(std::string_view text) const { return is_short(text.size()); }
+  bool is_short(std::size_t bytes) const {
+    return (bytes + sizeof(std::uint64_t)) * columns_.size() < columnar::kValueBytesMax / 2;
   }
   bool has_short_names() const {
     return std::ranges::all_of(header_.fields,

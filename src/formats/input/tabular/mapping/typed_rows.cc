@@ -17,6 +17,7 @@
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/endpoints.h"
+#include "formats/input/tabular/mapping/frame_columns.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "storage/schema/default_value.h"
@@ -36,12 +37,13 @@ class TypedRows {
         warnings_(warnings) {}
 
   Status run(Chunk& chunk, const MappedRows& out) {
-    for (;;) {
+    for (bool is_first = true;; is_first = false) {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
       if (!has_row) return check_empty_guesses();
       if (header_.skips(row_)) continue;
       const Fault fault = row_.fault ? row_.fault : convert();
       if (fault && is_fatal_) return *fault;
+      if (is_first && !fault && take_columns(chunk, out)) return Unit{};
       if (fault && out.bad_node) report_bad_node(out);
       if (!(fault ? out.bad(row_, *fault) : out.good(row_, out_))) return Unit{};
     }
@@ -134,6 +136,36 @@ class TypedRows {
       if (Fault fault = store_labels()) return fault;
     }
     return target_->needs_key || binding.identity != kNoColumn ? identify() : std::nullopt;
+  }
+
+  /// Passes on all rows at once if convert() would change none of their cells.
+  bool take_columns(Chunk& chunk, const MappedRows& out) {
+    const ColumnBinding& binding = target_->binding;
+    if (!binding.unknown.empty() || binding.has_aliases || binding.identity != kNoColumn ||
+        target_->needs_key || !first_values_.empty())
+      return false;
+    std::optional<FrameColumns> frame = FrameColumns::of(chunk, header_, out_, out);
+    if (!frame || frame->rows.fields.size() != binding.assignments.size() ||
+        (target_->endpoints && !target_->endpoints->take(frame->cells, frame->rows)))
+      return false;
+    for (std::size_t i = 0; i < binding.assignments.size(); ++i) {
+      const auto [column, property] = binding.assignments[i];
+      if (!keeps_cells(frame->cells[column], property)) return false;
+      frame->rows.fields[i].cells = frame->cells[column];
+    }
+    out.columns(frame->rows, row_.line);
+    return true;
+  }
+
+  bool keeps_cells(const table::CellColumn& cells, std::size_t property) const {
+    const columnar::PropertyType& type = out_.type().properties[property].type;
+    if (target_->guesses[property] == schema::Guess::kEmpty ||
+        (cells.has_nulls() && !type.nullable) || cells.text_bytes() > columnar::kValueBytesMax)
+      return false;
+    for (std::size_t i = 0; cells.kind() == table::CellKind::kText && i < cells.size(); ++i) {
+      if (cells.text(i) == "\\N") return false;
+    }
+    return cells.kind() == table::CellKind::kNull || cells.kind() == table::cell_kind_of(type);
   }
 
   /// Whether a cell that has no property is empty, or only repeats the name of the type.
