@@ -107,10 +107,10 @@ class GraphFileUsers final : public shared::FileUsers {
     const auto tail = log_.refresh();
     if (!tail || tail->last <= known) return false;
     if (is_chunk_name(name)) return true;  // any commit can remove a blob
-    return !log_.read(known.next(), tail->last, [](const log::Record& record) -> Status {
-      if (may_release_files(record)) return Error(ErrorCode::cancelled, "the record was found");
-      return Unit{};
-    });
+    const Result<bool> found = log_.read_until(
+        known.next(), tail->last,
+        [](const log::Record& record) { return base::stop_if(may_release_files(record)); });
+    return !found || *found;
   }
 
   std::uint64_t generation() override {

@@ -45,14 +45,11 @@ class EventReader {
     BRAID_ASSIGN(const auto run,
                  commit::find_event_run(root_.view(), range_.stream, from, through));
     if (!run) return std::optional<Sequence>();
-    const Status status =
-        store_.log.read(run->first, run->last, [&](const log::Record& record) -> Status {
-          BRAID_TRY(visit(record));
-          // Only an error stops the log reader.
-          return is_done_ ? Status(Error(ErrorCode::cancelled, "the page is full"))
-                          : Status(Unit{});
-        });
-    if (!status && !is_done_) return status.error();
+    const auto add_events = [&](const log::Record& record) -> Result<base::Visit> {
+      BRAID_TRY(visit(record));
+      return base::stop_if(is_done_);
+    };
+    BRAID_TRY(store_.log.read_until(run->first, run->last, add_events));
     return run->next;
   }
 

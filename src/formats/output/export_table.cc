@@ -76,13 +76,11 @@ Result<ExportTable> ExportTable::named(const table::Image& image, const std::str
 }
 
 Result<bool> ExportTable::has_rows() const {
-  bool is_found = false;
-  const Status scanned = scan_stored([&](const table::RowImage&, const schema::EdgeType*) {
-    is_found = true;
-    return Status(Error(ErrorCode::cancelled, "a row exists"));
-  });
-  if (!is_found) BRAID_TRY(scanned);
-  return is_found;
+  return base::scan_until(
+      [&](const auto& each) { return scan_stored(each); },
+      [](const table::RowImage&, const schema::EdgeType*) -> Result<base::Visit> {
+        return base::Visit::kStop;
+      });
 }
 
 std::string ExportTable::file_stem() const {
@@ -148,6 +146,12 @@ Status ExportTable::scan_stored(
 
 Status ExportTable::scan(const std::function<Status(std::span<const Value>)>& visit) const {
   return scan_from({}, [&](std::span<const Value> row, std::size_t) { return visit(row); });
+}
+
+Result<bool> ExportTable::scan_until(
+    const Start& start,
+    const std::function<Result<base::Visit>(std::span<const Value>, std::size_t)>& visit) const {
+  return base::scan_until([&](const auto& each) { return scan_from(start, each); }, visit);
 }
 
 Status ExportTable::scan_from(

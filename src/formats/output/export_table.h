@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/util/visit.h"
 #include "braid/export_types.h"
 #include "storage/table/image.h"
 
@@ -63,6 +64,10 @@ class ExportTable {
   /// As scan(), without reading earlier rows. Also passes the number of each row's table.
   Status scan_from(const Start& start,
                    const std::function<Status(std::span<const Value>, std::size_t)>& visit) const;
+  /// As scan_from(), for a visitor that may stop. Returns whether it did.
+  Result<bool> scan_until(
+      const Start& start,
+      const std::function<Result<base::Visit>(std::span<const Value>, std::size_t)>& visit) const;
   /// Visits the same rows as they are stored, each edge with its table.
   Status scan_stored(
       const std::function<Status(const table::RowImage&, const schema::EdgeType*)>& visit,

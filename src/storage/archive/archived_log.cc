@@ -31,18 +31,15 @@ bool ArchivedLog::has_gap() const {
 
 Result<bool> ArchivedLog::adopt_covering(Position up_to) const {
   auto found = std::make_shared<Generation>();
-  const Status scanned =
-      live_->read(up_to.next(), tail().last, [&](const log::Record& record) -> Status {
-        if (record.type != state::number_of(state::RecordType::truncation)) return Unit{};
-        BRAID_ASSIGN(found->manifest, manifest_of(record));
-        if (found->manifest.up_to.last < up_to) return Unit{};
-        found->record = record.position;
-        return Error(ErrorCode::cancelled, "the record was found");
-      });
-  if (found->record == Position{}) {
-    BRAID_TRY(scanned);
-    return false;
-  }
+  const auto look = [&](const log::Record& record) -> Result<base::Visit> {
+    if (record.type != state::number_of(state::RecordType::truncation))
+      return base::Visit::kContinue;
+    BRAID_ASSIGN(found->manifest, manifest_of(record));
+    found->record = record.position;
+    return base::stop_if(found->manifest.up_to.last >= up_to);
+  };
+  BRAID_ASSIGN(const bool is_found, live_->read_until(up_to.next(), tail().last, look));
+  if (!is_found) return false;
   const env::Lock lock(mutex_);
   if (found->record > generation_->record) generation_ = std::move(found);
   return true;

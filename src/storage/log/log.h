@@ -16,6 +16,7 @@
 #include <optional>
 #include <span>
 
+#include "base/util/visit.h"
 #include "storage/log/record.h"
 
 namespace braid::log {
@@ -109,6 +110,11 @@ class CommitLog {
   /// Visits the durable records from `first` to `last`, inclusive; stops early at the durable end.
   /// `corrupt` {file, offset} for damage, `history_reclaimed` below the truncation point.
   virtual Status read(Position first, Position last, const RecordVisitor& visit) const = 0;
+  /// As read(), for a visitor that may stop. Returns whether it did.
+  Result<bool> read_until(Position from, Position last,
+                          const std::function<Result<base::Visit>(const Record&)>& visit) const {
+    return base::scan_until([&](const auto& each) { return read(from, last, each); }, visit);
+  }
 
   /// The next commit time: max(time of the last group, wall clock). It never decreases, so it
   /// stands still after a write under a fast clock. Use now_ms() to measure a duration.

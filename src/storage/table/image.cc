@@ -302,6 +302,12 @@ class FragmentMerge {
 
 }  // namespace
 
+Result<bool> Image::scan_until(TableId table,
+                               const std::function<Result<base::Visit>(const StoredRow&)>& visit,
+                               std::string_view first_id) const {
+  return base::scan_until([&](const auto& each) { return scan(table, each, first_id); }, visit);
+}
+
 Status Image::scan(TableId table, const std::function<Status(const StoredRow&)>& visit,
                    std::string_view first_id) const {
   BRAID_ASSIGN(const DeltaVersions deltas, delta_versions(table, first_id));

@@ -28,6 +28,7 @@
 #include <vector>
 
 #include "base/env/read_together.h"
+#include "base/util/visit.h"
 #include "braid/result.h"
 #include "storage/schema/schema.h"
 #include "storage/state/state_view.h"
@@ -194,6 +195,10 @@ class Image {
   /// `first_id`.
   Status scan(TableId table, const std::function<Status(const StoredRow&)>& visit,
               std::string_view first_id = {}) const;
+  /// As scan(), for a visitor that may stop. Returns whether it did.
+  Result<bool> scan_until(TableId table,
+                          const std::function<Result<base::Visit>(const StoredRow&)>& visit,
+                          std::string_view first_id = {}) const;
 
   // For NumberedRows and what is built on it, which lay all rows of a table together themselves.
   /// Every fragment that may have rows of the table that count, no younger one of them missing.

@@ -24,38 +24,34 @@ Result<bool> visit_rows_since(Position since, BranchIncarnation branch,
                               const log::CommitLog& log, const table::FragmentSource& fragments,
                               const RowVisitor& visit) {
   if (since >= root.position) return true;
-  bool is_stopped = false;
-  const auto show = [&](TableId table, table::RowImage& row, bool is_removed) -> Status {
-    is_stopped = !visit(table, std::move(row), is_removed);
-    return is_stopped ? Status(Error(ErrorCode::cancelled, "enough rows were read")) : Unit{};
+  const auto show = [&](const log::Record& record) -> Result<base::Visit> {
+    BRAID_ASSIGN(const bool has_rows, changes_rows(record));
+    if (!has_rows) return base::Visit::kContinue;
+    BRAID_ASSIGN(const CommitRecord commit, decode_commit(record, log.graph()));
+    if (commit.meta->branch != branch) return base::Visit::kContinue;
+    const auto schema = root.catalogs->at(commit.meta->catalog)->schema();
+    BRAID_ASSIGN(table::ChangeSet changes, inline_rows_of(record, *schema));
+    for (table::TableChanges& changed : changes.tables) {
+      if (!tables.contains(changed.table)) continue;
+      for (table::RowChange& change : changed.rows) {
+        if (!visit(changed.table, std::move(change.row), change.kind == table::ChangeKind::remove))
+          return base::Visit::kStop;
+      }
+    }
+    for (const table::Pin& pin : commit.pins) {
+      if (!tables.contains(pin.table)) continue;
+      BRAID_ASSIGN(const auto fragment, open_pinned(pin, schema, fragments));
+      table::FragmentCursor cursor(fragment);
+      BRAID_TRY(cursor.seek(""));
+      while (cursor.valid()) {
+        BRAID_ASSIGN(table::FragmentRow each, cursor.row());
+        if (!visit(pin.table, std::move(each.row), each.removed)) return base::Visit::kStop;
+        BRAID_TRY(cursor.next());
+      }
+    }
+    return base::Visit::kContinue;
   };
-  const Status read =
-      log.read(since.next(), root.position, [&](const log::Record& record) -> Status {
-        BRAID_ASSIGN(const bool has_rows, changes_rows(record));
-        if (!has_rows) return Unit{};
-        BRAID_ASSIGN(const CommitRecord commit, decode_commit(record, log.graph()));
-        if (commit.meta->branch != branch) return Unit{};
-        const auto schema = root.catalogs->at(commit.meta->catalog)->schema();
-        BRAID_ASSIGN(table::ChangeSet changes, inline_rows_of(record, *schema));
-        for (table::TableChanges& changed : changes.tables) {
-          if (!tables.contains(changed.table)) continue;
-          for (table::RowChange& change : changed.rows)
-            BRAID_TRY(show(changed.table, change.row, change.kind == table::ChangeKind::remove));
-        }
-        for (const table::Pin& pin : commit.pins) {
-          if (!tables.contains(pin.table)) continue;
-          BRAID_ASSIGN(const auto fragment, open_pinned(pin, schema, fragments));
-          table::FragmentCursor cursor(fragment);
-          BRAID_TRY(cursor.seek(""));
-          while (cursor.valid()) {
-            BRAID_ASSIGN(table::FragmentRow each, cursor.row());
-            BRAID_TRY(show(pin.table, each.row, each.removed));
-            BRAID_TRY(cursor.next());
-          }
-        }
-        return Unit{};
-      });
-  if (!is_stopped) BRAID_TRY(read);
+  BRAID_ASSIGN(const bool is_stopped, log.read_until(since.next(), root.position, show));
   return !is_stopped;
 }
 

@@ -168,13 +168,12 @@ Result<bool> Maintenance::is_purge_due(const CleanupOptions& options) {
   retention.keep(commit::heads_of(root), root.position);
   BRAID_TRY(retention.expire_domains(parts_.writer, root, options));
   const RecordReducer reducer(parts_.writer.store(), root, std::move(retention));
-  bool is_due = false;
-  const Status read = log->read(purged.next(), root.position, [&](const auto& record) -> Status {
-    BRAID_ASSIGN(is_due, reducer.needs_purge(record));
-    return is_due ? Status(Error(ErrorCode::cancelled, "the record was found")) : Unit{};
-  });
+  const auto look = [&](const log::Record& record) -> Result<base::Visit> {
+    BRAID_ASSIGN(const bool needs_purge, reducer.needs_purge(record));
+    return base::stop_if(needs_purge);
+  };
+  BRAID_ASSIGN(const bool is_due, log->read_until(purged.next(), root.position, look));
   if (is_due) return true;
-  BRAID_TRY(read);
   TruncationPlan plan;
   reduce_with(reducer, *plan_->cache, plan);
   return can_reduce_archive(*log, plan);

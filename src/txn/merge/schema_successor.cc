@@ -17,11 +17,7 @@ namespace braid::merge {
 namespace {
 
 Result<bool> has_rows(const table::Image& image, TableId table) {
-  const Status scanned = image.scan(table, [](const table::StoredRow&) -> Status {
-    return Error(ErrorCode::cancelled, "a row exists");
-  });
-  if (!scanned && scanned.error().code() != ErrorCode::cancelled) return scanned.error();
-  return !scanned;
+  return image.scan_until(table, [](const table::StoredRow&) { return base::Visit::kStop; });
 }
 
 Error cannot_change(std::string message, const schema::RecordType& type, std::string remedy,

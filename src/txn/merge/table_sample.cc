@@ -68,12 +68,13 @@ class SampledIds {
 Result<bool> visit_first_visible(const table::Image& image, TableId table, std::uint64_t rows_max,
                                  const std::function<Status(const table::RowImage&)>& visit) {
   std::uint64_t rows = 0;
-  const Status scanned = image.scan(table, [&](const table::StoredRow& stored) -> Status {
-    if (++rows > rows_max) return Error(ErrorCode::cancelled, "the sample is full");
-    return visit(stored.row);
-  });
-  if (rows <= rows_max) BRAID_TRY(scanned);
-  return rows <= rows_max;
+  const auto take = [&](const table::StoredRow& stored) -> Result<base::Visit> {
+    if (++rows > rows_max) return base::Visit::kStop;
+    BRAID_TRY(visit(stored.row));
+    return base::Visit::kContinue;
+  };
+  BRAID_ASSIGN(const bool has_more, image.scan_until(table, take));
+  return !has_more;
 }
 
 }  // namespace

@@ -100,16 +100,14 @@ Result<ProjectionProgress> LogIndex::status(const RootPointer& root) const {
 Result<bool> LogIndex::scan(Position first, Position last,
                             const ProjectionVisitor<LoggedWrite>& visit) const {
   if (first > last) return true;
-  bool wants_more = true;
-  const Status read = store_.log.read(first, last, [&](const log::Record& record) -> Status {
+  const auto show = [&](const log::Record& record) -> Result<base::Visit> {
     BRAID_ASSIGN(auto write, decode_write(record, store_.graph));
-    if (!write) return Unit{};
-    BRAID_ASSIGN(wants_more, visit({record, *std::move(write)}));
-    if (wants_more) return Unit{};
-    return Error(ErrorCode::cancelled, "the visitor has ended the read");
-  });
-  if (wants_more) BRAID_TRY(read);
-  return wants_more;
+    if (!write) return base::Visit::kContinue;
+    BRAID_ASSIGN(const bool wants_more, visit({record, *std::move(write)}));
+    return base::stop_if(!wants_more);
+  };
+  BRAID_ASSIGN(const bool is_stopped, store_.log.read_until(first, last, show));
+  return !is_stopped;
 }
 
 Result<std::vector<Position>> LogIndex::positions_in(const SnapshotFile& segment,

@@ -37,19 +37,18 @@ Result<bool> has_stored_rows(const LoadTarget& target, const table::EmptiedType&
   table::OverwrittenLabels labels;
   labels.add(stated);
   const table::Image image = target.image();
-  bool is_found = false;
   std::uint64_t seen = 0;
-  const auto look = [&](const table::StoredRow& stored) -> Status {
-    is_found = !stated.type->is_schemaless ||
-               (labels.matches(stored.row) &&
-                (properties.empty() || has_any_property(stored.row, properties)));
-    if (is_found) return Error(ErrorCode::cancelled, "one row is enough");
-    return target.limits.poll(++seen);
+  const auto look = [&](const table::StoredRow& stored) -> Result<base::Visit> {
+    const bool is_found = !stated.type->is_schemaless ||
+                          (labels.matches(stored.row) &&
+                           (properties.empty() || has_any_property(stored.row, properties)));
+    if (is_found) return base::Visit::kStop;
+    BRAID_TRY(target.limits.poll(++seen));
+    return base::Visit::kContinue;
   };
   for (const schema::RecordType* type : tables_of_stated(target.schema, stated)) {
-    const Status scanned = image.scan(type->id, look);
-    if (is_found) return true;
-    BRAID_TRY(scanned);
+    BRAID_ASSIGN(const bool has_row, image.scan_until(type->id, look));
+    if (has_row) return true;
   }
   return false;
 }

@@ -170,14 +170,13 @@ Status create_missing_nodes(const LoadTarget& target, const table::Image& image,
 }
 
 Result<bool> has_node_with_prefix(const table::Image& image, const std::string& prefix) {
-  std::optional<bool> found;
-  const auto take_first = [&](const table::StoredRow& stored) -> Status {
+  bool found = false;
+  const auto take_first = [&](const table::StoredRow& stored) {
     found = stored.row.id.starts_with(prefix);
-    return Error(ErrorCode::cancelled, "one row is enough");
+    return base::Visit::kStop;
   };
-  const Status scanned = image.scan(image.schema().node_types().front().id, take_first, prefix);
-  if (!found && !scanned) return scanned.error();
-  return found.value_or(false);
+  BRAID_TRY(image.scan_until(image.schema().node_types().front().id, take_first, prefix));
+  return found;
 }
 
 }  // namespace braid::write

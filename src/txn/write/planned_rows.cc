@@ -204,16 +204,15 @@ Status KeyLookup::add_generated(const NodeKind& kind) {
   constexpr std::string_view kUlidPrefix = "0";
   for (const std::string_view start : {kUlidPrefix, columnar::DerivedId::kPrefix}) {
     std::size_t count = 0;
-    bool is_done = false;
-    const auto add = [&](const table::StoredRow& stored) -> Status {
-      is_done = !stored.row.id.starts_with(start);
-      if (is_done) return Error(ErrorCode::cancelled, "no further id is generated");
+    const auto add = [&](const table::StoredRow& stored) -> Result<base::Visit> {
+      if (!stored.row.id.starts_with(start)) return base::Visit::kStop;
       BRAID_TRY(limits_.poll(++count));
       const RowFields node(*kind.type, stored.row);
-      if (!node.has_label(kind.label)) return Unit{};
-      return generated_.set_text({{}, kind.key_of(node), kind.number}, stored.row.id);
+      if (node.has_label(kind.label))
+        BRAID_TRY(generated_.set_text({{}, kind.key_of(node), kind.number}, stored.row.id));
+      return base::Visit::kContinue;
     };
-    if (const Status scanned = image_.scan(kind.type->id, add, start); !is_done) BRAID_TRY(scanned);
+    BRAID_TRY(image_.scan_until(kind.type->id, add, start));
   }
   return Unit{};
 }

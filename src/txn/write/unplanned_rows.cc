@@ -62,12 +62,11 @@ class UnplannedRows {
     for (const std::string& start :
          {std::string(), tabular::inferred_space(label), id.substr(0, id.size() / 2)}) {
       std::size_t count = 0;
-      const auto add = [&](const table::StoredRow& stored) -> Status {
+      const auto add = [&](const table::StoredRow& stored) {
         if (RowFields(*node.type, stored.row).has_label(label)) found.push_back(stored.row);
-        return ++count < kStoredRows ? Status(Unit{}) : Error(ErrorCode::cancelled, "enough rows");
+        return base::stop_if(++count >= kStoredRows);
       };
-      const Status scanned = image_.scan(node.type->id, add, start);
-      if (!scanned && count < kStoredRows) return scanned.error();
+      BRAID_TRY(image_.scan_until(node.type->id, add, start));
       if (!found.empty()) break;
     }
     return found;

@@ -126,15 +126,11 @@ Status Eraser::erase_name(const write::Gateway& gateway, const std::string& name
 Result<bool> Eraser::has_returned_rows(const manifest::Root& root) const {
   BRAID_ASSIGN(const auto stamp, backend::GraphDirectory(core_.env(), core_.path()).read_format());
   if (stamp.format < commit::kReturnedRowsFormat) return false;
-  bool is_found = false;
-  const auto look = [&](const log::Record& record) -> Status {
-    is_found = record.section(state::number_of(state::SectionTag::returned)) != nullptr;
-    return is_found ? Status(Error(ErrorCode::cancelled, "one is enough")) : Unit{};
+  const auto look = [](const log::Record& record) -> Result<base::Visit> {
+    return base::stop_if(record.section(state::number_of(state::SectionTag::returned)) != nullptr);
   };
   const Position first = std::max(core_.log_->first(), root.layers->erased_at());
-  const Status read = core_.log_->read(first, root.position, look);
-  if (!is_found) BRAID_TRY(read);
-  return is_found;
+  return core_.log_->read_until(first, root.position, look);
 }
 
 // Stored rows may hold a name too. They leave in an erasure of no rows.

@@ -59,17 +59,16 @@ class KnowledgeStream {
     progress_.cursor = options.cursor;
     BRAID_ASSIGN(writer_, columnar::arrow::IpcWriter::begin(sink_, batch_.schema(),
                                                             columnar::arrow::Container::stream));
-    const Status scanned =
-        rows_.scan_from(start, [&](std::span<const Value> row, std::size_t table_index) -> Status {
-          progress_.has_more = batches_ != 0 && batches_ == options.batches_max;
-          if (progress_.has_more)
-            return Error(ErrorCode::cancelled, "the last batch has been sent");
-          BRAID_TRY(batch_.append(row));
-          last_.table = table_index;
-          last_.id = *row.front().as<std::string>();
-          return batch_.is_full(options.batch_rows) ? send_batch(options) : Status(Unit{});
-        });
-    if (!progress_.has_more) BRAID_TRY(scanned);
+    const auto add = [&](std::span<const Value> row,
+                         std::size_t table_index) -> Result<base::Visit> {
+      if (batches_ != 0 && batches_ == options.batches_max) return base::Visit::kStop;
+      BRAID_TRY(batch_.append(row));
+      last_.table = table_index;
+      last_.id = *row.front().as<std::string>();
+      if (batch_.is_full(options.batch_rows)) BRAID_TRY(send_batch(options));
+      return base::Visit::kContinue;
+    };
+    BRAID_ASSIGN(progress_.has_more, rows_.scan_until(start, add));
     if (batch_.size() > 0) BRAID_TRY(send_batch(options));
     BRAID_TRY(writer_->finish());
     BRAID_TRY(sink_.flush());
