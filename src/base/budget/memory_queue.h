@@ -19,6 +19,7 @@
 
 #include "base/env/clock.h"
 #include "base/env/mutex.h"
+#include "base/util/poll.h"
 #include "braid/cancellation.h"
 #include "braid/result.h"
 
@@ -31,9 +32,6 @@ class MemoryQueue {
   static constexpr std::int64_t kTotalWaitNs = 60'000'000'000;
   /// How long a read that can run again waits with its memory, during which the pool is full.
   static constexpr std::int64_t kHoldingWaitNs = 1'000'000'000;
-
-  /// An error ends the wait.
-  using Poll = std::function<Status()>;
 
   /// The standing of one request.
   class Place {

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "base/env/worker.h"
+#include "base/util/poll.h"
 #include "braid/result.h"
 
 namespace braid::env {
@@ -22,7 +23,7 @@ bool listen_at(int socket, const std::string& path);
 class LocalSocket {
  public:
   /// Called many times a second while a call waits. Its error ends the call.
-  using Poll = std::function<Status()>;
+  using Poll = base::Poll;
 
   /// Null unless a LocalListener of this directory and protocol greets within two seconds.
   static std::unique_ptr<LocalSocket> connect(const std::string& directory, std::string_view name,

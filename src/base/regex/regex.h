@@ -11,12 +11,13 @@
 
 #include <re2/re2.h>
 
+#include "base/util/poll.h"
 #include "braid/result.h"
 
 namespace braid::regex {
 
 /// Called during long work, which its error ends. If it is empty, nothing ends the work.
-using Poll = std::function<Status()>;
+using Poll = base::Poll;
 /// The match, then its groups. A group that took no part in the match has no data.
 using Groups = std::span<re2::StringPiece>;
 

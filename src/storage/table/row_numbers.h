@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "base/env/cache_memory.h"
+#include "base/util/poll.h"
 #include "braid/result.h"
 #include "storage/table/image.h"
 
@@ -30,7 +31,7 @@ using RowNumber = std::uint32_t;
 inline constexpr RowNumber kNoRow = UINT32_MAX;
 
 /// Whether there is time for what takes long.
-using MayGoOn = std::function<Status()>;
+using MayGoOn = base::Poll;
 inline Status go_on() { return Unit{}; }
 /// How many rows are looked at between two questions.
 inline constexpr std::size_t kRowsBetweenAsking = 4096;

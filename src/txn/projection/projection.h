@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/poll.h"
 #include "braid/projection_types.h"
 #include "storage/search/tally.h"
 #include "txn/history/store.h"
@@ -20,7 +21,7 @@ namespace braid::projection {
 using RootPointer = std::shared_ptr<const manifest::Root>;
 /// Fails with `cancelled` when close() or cleanup is waiting. It is cheap and thread-safe. Call it
 /// every few milliseconds and return its error.
-using MayGoOn = std::function<Status()>;
+using MayGoOn = base::Poll;
 
 class Projection {
  public:

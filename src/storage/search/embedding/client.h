@@ -17,6 +17,7 @@
 #include "base/env/env.h"
 #include "base/env/http.h"
 #include "base/env/mutex.h"
+#include "base/util/poll.h"
 #include "braid/embedding.h"
 #include "storage/search/embedding/diagnosis.h"
 #include "storage/search/embedding/protocol.h"
@@ -24,7 +25,7 @@
 namespace braid::embedding {
 
 /// Called while waiting. An error ends the wait and is returned.
-using Poll = std::function<Status()>;
+using Poll = base::Poll;
 
 inline constexpr const char* kConfigureEndpoint =
     "set BRAID_EMBED_URL (in C++, OpenOptions::embedding) to an OpenAI-compatible endpoint";
