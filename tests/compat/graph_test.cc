@@ -11,6 +11,7 @@
 #include "base/env/real.h"
 #include "base/util/hash.h"
 #include "base/value/value_text.h"
+#include "engine/statements/query_run.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -228,7 +229,7 @@ void GraphCompat::expect_node(const engine::SnapshotCore& snapshot, const Json& 
     key = {{"id", row["id"].get<std::string>()}};
     query = "query q($id: String) { match { $n: Note { id: $id } } return { $n } }";
   }
-  const auto result = snapshot.query(query, key, "");
+  const auto result = engine::query_snapshot(snapshot, query, key);
   ASSERT_GOOD(result);
   ASSERT_EQ(result->rows.size(), 1U);
   ASSERT_TRUE(result->rows[0][0].is<Value::Object>());
@@ -348,8 +349,8 @@ TEST_F(GraphCompat, ANegativeZeroKeepsItsSign) {  // JSON comparison does not se
   const auto snapshot = core->snapshot("main");
   ASSERT_GOOD(snapshot);
 
-  const auto result = (*snapshot)->query(
-      "query q() { match { $p: Person { slug: \"bob\" } } return { $p.score } }", {}, "");
+  const auto result = engine::query_snapshot(
+      **snapshot, "query q() { match { $p: Person { slug: \"bob\" } } return { $p.score } }", {});
 
   ASSERT_GOOD(result);
   ASSERT_EQ(result->rows.size(), 1U);

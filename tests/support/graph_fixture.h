@@ -17,8 +17,10 @@
 #include <gtest/gtest.h>
 
 #include "braid/graph.h"
+#include "engine/admin/export.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/query_run.h"
 #include "support/expect_good.h"
 #include "support/handle_of.h"
 #include "support/sim_file_system.h"
@@ -79,7 +81,7 @@ inline std::optional<std::int64_t> count_in(const Result<QueryResult>& result) {
 /// The item's count; nullopt when there is no such item, or no answer.
 inline std::optional<std::int64_t> count_of(const engine::SnapshotCore& snapshot,
                                             const std::string& slug) {
-  return count_in(snapshot.query(kCountOf, {{"slug", slug}}, ""));
+  return count_in(engine::query_snapshot(snapshot, kCountOf, {{"slug", slug}}));
 }
 inline std::optional<std::int64_t> count_of(engine::GraphCore& core, const std::string& slug) {
   const auto snapshot = core.snapshot("main");
@@ -93,13 +95,10 @@ inline std::optional<std::int64_t> count_of(const Graph& graph, const std::strin
 /// All that it shows, as JSON Lines.
 inline std::string export_of(const engine::SnapshotCore& snapshot) {
   std::string out;
-  EXPECT_TRUE(snapshot
-                  .export_jsonl({},
-                                [&](std::string_view piece) -> Status {
-                                  out += piece;
-                                  return Unit{};
-                                })
-                  .ok());
+  EXPECT_TRUE(engine::export_jsonl(snapshot, {}, [&](std::string_view piece) -> Status {
+                out += piece;
+                return Unit{};
+              }).ok());
   return out;
 }
 

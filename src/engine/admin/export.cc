@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Snapshot::export_jsonl, export_arrow, query_arrow: rows of a snapshot, a piece at a time.
+#include "engine/admin/export.h"
+
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -153,27 +155,33 @@ Status write_arrow_result(const TypedResult& answer, const ExportSink& sink) {
   return pieces.flush();
 }
 
-Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parameters,
-                                 const QueryOptions& options, const ExportSink& sink) const {
-  BRAID_ASSIGN(const auto started,
-               QueryRun::start(*this, {text, options.name, options.language}, parameters, options));
+namespace {
+
+Status query_arrow(const SnapshotCore& snapshot, std::string_view text,
+                   const Parameters& parameters, const QueryOptions& options,
+                   const ExportSink& sink) {
+  BRAID_ASSIGN(const auto started, QueryRun::start(snapshot, {text, options.name, options.language},
+                                                   parameters, options));
   BRAID_ASSIGN(const TypedResult answer, started->collect_with_types());
   return write_arrow_result(answer, sink);
 }
 
-Status SnapshotCore::export_arrow(std::string_view type, const ExportSink& sink) const {
-  BRAID_TRY(check(Action::kExport));
+Status export_arrow(const SnapshotCore& snapshot, std::string_view type, const ExportSink& sink) {
+  BRAID_TRY(snapshot.check(Action::kExport));
   BRAID_ASSIGN(const output::ExportTable rows,
-               output::ExportTable::named(image_, std::string(type)));
-  return output::write_arrow(rows, permit().interruptible(sink));
+               output::ExportTable::named(snapshot.image(), std::string(type)));
+  return output::write_arrow(rows, snapshot.permit().interruptible(sink));
 }
 
-Status SnapshotCore::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
-  const schema::Schema& schema = image_.schema();
-  BRAID_TRY(check(Action::kExport));
+}  // namespace
+
+Status export_jsonl(const SnapshotCore& snapshot, const ExportOptions& options,
+                    const ExportSink& sink) {
+  const schema::Schema& schema = snapshot.image().schema();
+  BRAID_TRY(snapshot.check(Action::kExport));
   BRAID_TRY(output::check_export_types(options, schema));
-  const ExportSink output = permit().interruptible(sink);
-  Exporter exporter(image_, options, output);
+  const ExportSink output = snapshot.permit().interruptible(sink);
+  Exporter exporter(snapshot.image(), options, output);
   for (const auto* type : sorted(schema.node_types(), options)) BRAID_TRY(exporter.nodes(*type));
   for (const auto* type : sorted(schema.edge_types(), options)) BRAID_TRY(exporter.edges(*type));
   return exporter.flush();
@@ -187,16 +195,17 @@ using engine::guarded;
 
 Status Snapshot::query_arrow(std::string_view text, const Parameters& parameters,
                              const QueryOptions& options, const ExportSink& sink) const {
-  return guarded(
-      [&] { return core_->query_arrow(text, parameters, options, write::catching(sink)); });
+  return guarded([&] {
+    return engine::query_arrow(*core_, text, parameters, options, write::catching(sink));
+  });
 }
 
 Status Snapshot::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
-  return guarded([&] { return core_->export_jsonl(options, write::catching(sink)); });
+  return guarded([&] { return engine::export_jsonl(*core_, options, write::catching(sink)); });
 }
 
 Status Snapshot::export_arrow(std::string_view type, const ExportSink& sink) const {
-  return guarded([&] { return core_->export_arrow(type, write::catching(sink)); });
+  return guarded([&] { return engine::export_arrow(*core_, type, write::catching(sink)); });
 }
 
 }  // namespace braid

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "braid/export.h"
+#include "engine/admin/export.h"
 #include "engine/admin/output_files.h"
 #include "engine/admin/result_files.h"
 #include "engine/core/access/permit.h"
@@ -103,7 +104,7 @@ class ExportRun {
   }
 
   Status write_single_file(const ExportSink& sink) {
-    if (format_ == ExportFormat::kJsonl) return snapshot_.export_jsonl(options_, sink);
+    if (format_ == ExportFormat::kJsonl) return export_jsonl(snapshot_, options_, sink);
     if (format_ == ExportFormat::kGraphml)
       return output::write_graphml(snapshot_.image(), options_,
                                    snapshot_.permit().interruptible(sink), report_.warnings);

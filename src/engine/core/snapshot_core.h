@@ -15,7 +15,6 @@
 namespace braid::engine {
 
 class GraphCore;
-struct QueryText;
 
 class SnapshotCore {
  public:
@@ -29,7 +28,7 @@ class SnapshotCore {
   /// Null for a handle without restrictions.
   const CallerPointer& caller() const { return caller_; }
   Permit permit() const { return {*core_, caller_}; }
-  /// Authorises kRead or kExport. The queries, reads and exports below authorise themselves.
+  /// Authorises kRead or kExport. Queries, reads and exports authorise themselves.
   Status check(Action action) const;
   /// `history_reclaimed` if rows were erased after it was taken. check() includes this.
   Status check_not_erased() const;
@@ -45,23 +44,6 @@ class SnapshotCore {
   const std::shared_ptr<GraphCore>& core() const { return core_; }
   runtime::Source source() const;
   Result<QueryResult> read(const DomainRequest& request) const;
-
-  // The layers `statements` and `admin` define these, as they do for Snapshot.
-  /// Ignores the name and language of the options.
-  Result<QueryResult> run(const QueryText& text, const Parameters& parameters,
-                          const QueryOptions& options) const;
-  Result<QueryResult> query(std::string_view text, const Parameters& parameters,
-                            const QueryOptions& options) const;
-  Result<QueryResult> query(std::string_view text, const Parameters& parameters,
-                            std::string_view name) const {
-    QueryOptions options;
-    options.name = name;
-    return query(text, parameters, options);
-  }
-  Status query_arrow(std::string_view text, const Parameters& parameters,
-                     const QueryOptions& options, const ExportSink& sink) const;
-  Status export_jsonl(const ExportOptions& options, const ExportSink& sink) const;
-  Status export_arrow(std::string_view type, const ExportSink& sink) const;
 
  private:
   Result<QueryResult> read_unchecked(const DomainRequest& request) const;

@@ -5,6 +5,7 @@
 
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/query_run.h"
 #include "engine/statements/sql/sql_front_end.h"
 
 namespace braid::engine {
@@ -59,7 +60,7 @@ Result<StatementResult> front_end_execute(GraphCore& core, const QueryText& quer
   reading.time_ms_max = options.time_ms_max;
   reading.cancellation = options.cancellation;
   StatementResult result;
-  BRAID_ASSIGN(result.returned, head->run(query, parameters, reading));
+  BRAID_ASSIGN(result.returned, collect_query(*head, query, parameters, reading));
   result.receipt.version = head->branch().version;
   return result;
 }

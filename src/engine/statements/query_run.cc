@@ -223,15 +223,15 @@ Result<TypedResult> QueryRun::collect_with_types() {
   return rows;
 }
 
-Result<QueryResult> SnapshotCore::run(const QueryText& text, const Parameters& parameters,
-                                      const QueryOptions& options) const {
-  BRAID_ASSIGN(const auto started, QueryRun::start(*this, text, parameters, options));
+Result<QueryResult> collect_query(const SnapshotCore& snapshot, const QueryText& text,
+                                  const Parameters& parameters, const QueryOptions& options) {
+  BRAID_ASSIGN(const auto started, QueryRun::start(snapshot, text, parameters, options));
   return started->collect();
 }
 
-Result<QueryResult> SnapshotCore::query(std::string_view text, const Parameters& parameters,
-                                        const QueryOptions& options) const {
-  return run({text, options.name, options.language}, parameters, options);
+Result<QueryResult> query_snapshot(const SnapshotCore& snapshot, std::string_view text,
+                                   const Parameters& parameters, const QueryOptions& options) {
+  return collect_query(snapshot, {text, options.name, options.language}, parameters, options);
 }
 
 }  // namespace braid::engine

@@ -77,6 +77,13 @@ class QueryRun {
   QueryResult result_;
 };
 
+/// All rows of a read query. Ignores the name and language of the options.
+Result<QueryResult> collect_query(const SnapshotCore& snapshot, const QueryText& text,
+                                  const Parameters& parameters, const QueryOptions& options);
+/// The same with the name and language of the options.
+Result<QueryResult> query_snapshot(const SnapshotCore& snapshot, std::string_view text,
+                                   const Parameters& parameters, const QueryOptions& options = {});
+
 /// One row for each step, in the column `plan`.
 QueryResult plan_result(std::span<const algebra::PlanStep> plan);
 /// The columns of the statement's own rows, whatever its mode.

@@ -8,6 +8,7 @@
 #include "engine/core/merges.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/front_end.h"
+#include "engine/statements/query_run.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/cypher/schema_command.h"
 #include "txn/merge/named_operation.h"
@@ -34,7 +35,7 @@ Result<schema::NamedEdit> evaluate_command(GraphCore& core, const cypher::Schema
   const std::string text = "RETURN " + command.settings + " AS settings";
   BRAID_ASSIGN(const auto head, core.snapshot(options.branch, options.caller));
   BRAID_ASSIGN(const QueryResult result,
-               head->run({text, {}, Language::kCypher}, parameters, limits));
+               collect_query(*head, {text, {}, Language::kCypher}, parameters, limits));
   return cypher::bind_command(command, parameters, result.rows.front().front());
 }
 

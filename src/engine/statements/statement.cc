@@ -83,13 +83,14 @@ Result<QueryResult> Snapshot::query(std::string_view text, const Parameters& par
 
 Result<QueryResult> Snapshot::query(std::string_view text, const Parameters& parameters,
                                     const QueryOptions& options) const {
-  return engine::guarded([&] { return core_->query(text, parameters, options); });
+  return engine::guarded([&] { return engine::query_snapshot(*core_, text, parameters, options); });
 }
 
 Result<QueryResult> Snapshot::query(const PreparedStatement& statement,
                                     const Parameters& parameters,
                                     const QueryOptions& options) const {
-  return engine::guarded([&] { return core_->run(statement.core_->query(), parameters, options); });
+  return engine::guarded(
+      [&] { return engine::collect_query(*core_, statement.core_->query(), parameters, options); });
 }
 
 Result<QueryCursor> Snapshot::stream(std::string_view text, const Parameters& parameters,

@@ -288,11 +288,11 @@ Result<StatementResult> execute_text(GraphCore& core, const QueryText& query,
       if (head == nullptr) {
         BRAID_ASSIGN(head, core.snapshot(options.branch, options.caller));
       }
-      BRAID_ASSIGN(result.returned, head->run(query, parameters,
-                                              {.name = {},
-                                               .memory_bytes_max = memory_limit_of(options),
-                                               .time_ms_max = options.time_ms_max,
-                                               .cancellation = options.cancellation}));
+      BRAID_ASSIGN(result.returned, collect_query(*head, query, parameters,
+                                                  {.name = {},
+                                                   .memory_bytes_max = memory_limit_of(options),
+                                                   .time_ms_max = options.time_ms_max,
+                                                   .cancellation = options.cancellation}));
       result.receipt.version = head->branch().version;
       return result;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // While something is wrong with the disk a graph does what it still can and says what it cannot;
 // once the cause is gone the same handle does everything again.
+#include "engine/statements/query_run.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -118,8 +119,8 @@ constexpr std::string_view kCounts("\x27\0\0\0\0\0\0\0\x04", 9);
 
 TEST_F(Degraded, FragmentWithADamagedValueThatAQueryScans) {
   const auto sum = [&] {
-    return (*core_->snapshot("main"))
-        ->query("query q() { match { $i: Item } return { sum($i.count) } }", {}, "");
+    return engine::query_snapshot(**core_->snapshot("main"),
+                                  "query q() { match { $i: Item } return { sum($i.count) } }", {});
   };
   const auto restore = damage(kCounts);
   ASSERT_EQ(code_of(sum()), ErrorCode::corrupt);

@@ -5,6 +5,7 @@
 
 #include "base/env/file_system.h"
 #include "base/env/real.h"
+#include "engine/admin/export.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -47,7 +48,7 @@ struct Loader {
   std::string exported() {
     std::string out;
     const auto snapshot = *core->snapshot("main");
-    EXPECT_GOOD(snapshot->export_jsonl({}, [&](std::string_view bytes) -> Status {
+    EXPECT_GOOD(engine::export_jsonl(*snapshot, {}, [&](std::string_view bytes) -> Status {
       out.append(bytes);
       return Unit{};
     }));

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include "base/env/file_system.h"
+#include "engine/statements/query_run.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -128,7 +129,8 @@ TEST_F(ExchangedFiles, DeletionVectorIsNotBelievedAndNothingIsRemovedForIt) {  /
   ASSERT_GOOD(env::replace_file(machine_.files, mine, wrong));
   {
     const auto core = open("/a");
-    const auto answer = (*core->snapshot("main"))->query(kCountOf, {{"slug", "a18"}}, "");
+    const auto answer =
+        engine::query_snapshot(**core->snapshot("main"), kCountOf, {{"slug", "a18"}});
     ASSERT_EQ(code_of(answer), ErrorCode::corrupt);
     EXPECT_EQ(*answer.error().detail("file"), mine);
     EXPECT_EQ(code_of(handle_of(*core).optimize({.compact_all = true})), ErrorCode::corrupt);

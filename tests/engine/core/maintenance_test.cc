@@ -391,9 +391,9 @@ TEST_F(MaintenanceTest, DamagedOrMissingDeletionVectorIsCorruptAndFound) {
     ASSERT_GOOD(env::replace_file(machine_.files, path, spoilt));
     reopen();
     const auto snapshot = *core_->snapshot("main");
-    EXPECT_EQ(
-        code_of(snapshot->export_jsonl({}, [](std::string_view) -> Status { return Unit{}; })),
-        ErrorCode::corrupt);
+    EXPECT_EQ(code_of(engine::export_jsonl(*snapshot, {},
+                                           [](std::string_view) -> Status { return Unit{}; })),
+              ErrorCode::corrupt);
     EXPECT_NE(findings_of(graph().verify()), "");
   }
   ASSERT_GOOD(machine_.files.remove(path));

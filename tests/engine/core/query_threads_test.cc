@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "base/env/real.h"
+#include "engine/statements/query_run.h"
 #include "support/deadline.h"
 #include "support/graph_fixture.h"
 
@@ -39,7 +40,8 @@ class ManyQueries : public testing::Test {
   using Snapshot = std::shared_ptr<const engine::SnapshotCore>;
   static Result<QueryResult> neighbors_of(int number, const Result<Snapshot>& snapshot) {
     if (!snapshot) return snapshot.error();
-    return (*snapshot)->query(
+    return engine::query_snapshot(
+        **snapshot,
         "query q($slug: String) { match { $a: Item { slug: $slug } $a link $b } "
         "return { $b.count } order { $b.count } }",
         Parameters{{"slug", slug_of(number)}}, QueryOptions{});

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "engine/statements/query_run.h"
 #include "support/interleaving.h"
 
 namespace braid::graph_test {
@@ -99,7 +100,7 @@ Model shown_by(engine::GraphCore& core) {
   const auto snapshot = *core.snapshot("main");
   const auto ask = [&](const std::string& match, const std::string& columns) {
     const std::string text = "query q() { match { " + match + " } return { " + columns + " } }";
-    return snapshot->query(text, {}, "")->rows;
+    return engine::query_snapshot(*snapshot, text, {})->rows;
   };
   const auto text = [](const Value& value) { return *value.as<std::string>(); };
   Model model;

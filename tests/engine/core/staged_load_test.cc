@@ -240,7 +240,7 @@ TEST_F(StagedLoad, LostFragmentIsCorruptWhereItIsNeededAndNowhereElse) {
 
   EXPECT_EQ(count_of(*core_, "z"), 1);
   const auto snapshot = *core_->snapshot("main");
-  const auto lost = snapshot->query(kCountOf, {{"slug", "i000003"}}, "");
+  const auto lost = engine::query_snapshot(*snapshot, kCountOf, {{"slug", "i000003"}});
   ASSERT_EQ(code_of(lost), ErrorCode::corrupt);
   ASSERT_NE(lost.error().detail("file"), nullptr);
   EXPECT_EQ(*lost.error().detail("file"), path);
@@ -301,12 +301,13 @@ TEST_F(StagedLoad, FlippedBitOfAValueIsNeverAnAnswer) {
   with_each_bit_flipped(machine_, objects().front(), kRareBytes, [](const auto& core) {
     ASSERT_GOOD(core);
     const auto snapshot = *(*core)->snapshot("main");
-    EXPECT_EQ(code_of(snapshot->query(kCountOf, {{"slug", "b"}}, "")), ErrorCode::corrupt);
-    EXPECT_EQ(code_of(snapshot->query("query q() { match { $i: Item } return { max($i.count) } }",
-                                      {}, "")),
+    EXPECT_EQ(code_of(engine::query_snapshot(*snapshot, kCountOf, {{"slug", "b"}})),
               ErrorCode::corrupt);
-    EXPECT_EQ(code_of(snapshot->export_jsonl({}, [](std::string_view) { return Status(Unit{}); })),
+    EXPECT_EQ(code_of(engine::query_snapshot(
+                  *snapshot, "query q() { match { $i: Item } return { max($i.count) } }", {})),
               ErrorCode::corrupt);
+    const auto discard = [](std::string_view) { return Status(Unit{}); };
+    EXPECT_EQ(code_of(engine::export_jsonl(*snapshot, {}, discard)), ErrorCode::corrupt);
   });
 }
 

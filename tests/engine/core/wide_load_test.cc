@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "base/env/real.h"
+#include "engine/statements/query_run.h"
 #include "support/deadline.h"
 #include "support/interleaving.h"
 #include "txn/commit/own_rows.h"
@@ -168,7 +169,7 @@ class Pair {
   Rows shown() {
     const auto snapshot = *core_->snapshot("main");
     const auto ask = [&](const std::string& text) {
-      return snapshot->query("query q() { match { " + text + " }", {}, "")->rows;
+      return engine::query_snapshot(*snapshot, "query q() { match { " + text + " }", {})->rows;
     };
     Rows rows;
     for (const auto& row : ask("$i: Item } return { $i.slug, $i.count }")) {

@@ -12,6 +12,7 @@
 #include "base/value/value_text.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/query_run.h"
 #include "formats/json/json.h"
 #include "query/golden/script.h"
 #include "support/handle_of.h"
@@ -204,7 +205,7 @@ class Player {
     ASSERT_TRUE(parameters.ok()) << to_string(parameters.error());
     const bool is_whole = statement.text.starts_with("query");
     const std::string text = is_whole ? statement.text : "query q() {" + statement.text + "}";
-    const auto result = (*snapshot)->query(text, *parameters, QueryOptions{});
+    const auto result = engine::query_snapshot(**snapshot, text, *parameters, QueryOptions{});
     if (matches_error(result, statement) && result) expect_rows(*result, statement);
   }
 

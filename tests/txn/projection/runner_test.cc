@@ -4,6 +4,7 @@
 #include "txn/projection/runner.h"
 
 #include "braid/projections.h"
+#include "engine/statements/query_run.h"
 #include "support/deadline.h"
 #include "support/graph_fixture.h"
 #include "support/signal_fixture.h"
@@ -57,15 +58,17 @@ struct Chain {
   std::uint64_t expect_reachable() const {
     const std::uint64_t before = core->queried().edges_followed;
     const auto snapshot = *core->snapshot("main");
-    EXPECT_EQ(
-        count_in(snapshot->query(R"(query q() { match { $a: Item { slug: "i0" } $a link{1,} $b } )"
-                                 "return { count($b) } }",
-                                 {}, "")),
-        size - 1);
+    EXPECT_EQ(count_in(engine::query_snapshot(
+                  *snapshot,
+                  R"(query q() { match { $a: Item { slug: "i0" } $a link{1,} $b } )"
+                  "return { count($b) } }",
+                  {})),
+              size - 1);
     QueryOptions cypher;
     cypher.language = Language::kCypher;
-    EXPECT_EQ(count_in(snapshot->query(
-                  "MATCH (:Item {slug: 'i0'})-[:Link*]->(b) RETURN count(DISTINCT b)", {}, cypher)),
+    EXPECT_EQ(count_in(engine::query_snapshot(
+                  *snapshot, "MATCH (:Item {slug: 'i0'})-[:Link*]->(b) RETURN count(DISTINCT b)",
+                  {}, cypher)),
               size - 1);
     return core->queried().edges_followed - before;
   }

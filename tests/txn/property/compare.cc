@@ -3,6 +3,9 @@
 
 #include <fmt/format.h>
 
+#include "engine/admin/export.h"
+#include "engine/statements/query_run.h"
+
 namespace braid::model {
 namespace {
 
@@ -39,7 +42,7 @@ std::string compare_rows(const Table& shown, const Table& expected) {
 std::string compare_export(const engine::SnapshotCore& snapshot, const Schema& schema,
                            const Graph& graph) {
   std::string text;
-  const Status done = snapshot.export_jsonl({}, [&](std::string_view piece) -> Status {
+  const Status done = engine::export_jsonl(snapshot, {}, [&](std::string_view piece) -> Status {
     text += piece;
     return Unit{};
   });
@@ -72,7 +75,7 @@ std::string compare_ways(const engine::SnapshotCore& snapshot, const Schema& sch
   const std::string text = fmt::format(
       "query ways() {{ match {{ {} $a {}{{1,{}}} $b{} }} return {{ $a.@id, $b.@id }} }}",
       ends_of(schema, type), name, hops, only);
-  const auto answer = snapshot.query(text, {}, "");
+  const auto answer = engine::query_snapshot(snapshot, text, {});
   if (!answer) return fmt::format("{}: {}", text, to_string(answer.error()));
   Pairs shown;
   for (const auto& row : answer->rows) {
@@ -95,8 +98,9 @@ Result<Table> rows_in(const engine::SnapshotCore& snapshot, const Schema& schema
                                 : "$r: " + type.name;
   BRAID_ASSIGN(
       const QueryResult answer,
-      snapshot.query(
-          fmt::format("query all() {{ match {{ {} }} return {{ {} }} }}", match, columns), {}, ""));
+      engine::query_snapshot(
+          snapshot, fmt::format("query all() {{ match {{ {} }} return {{ {} }} }}", match, columns),
+          {}));
   Table table;
   for (const std::vector<Value>& values : answer.rows) {
     Row row;

@@ -8,6 +8,8 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "engine/admin/export.h"
+#include "engine/statements/query_run.h"
 #include "support/graph_fixture.h"
 #include "support/tiers.h"
 #include "txn/write/intent_recovery.h"
@@ -295,7 +297,7 @@ class CrashRun {
   }
   static Result<std::string> export_of(const engine::SnapshotCore& snapshot) {
     std::string text;
-    BRAID_TRY(snapshot.export_jsonl({}, [&](std::string_view piece) -> Status {
+    BRAID_TRY(engine::export_jsonl(snapshot, {}, [&](std::string_view piece) -> Status {
       text += piece;
       return Unit{};
     }));
@@ -447,7 +449,7 @@ class CrashRun {
     for (const Request& request : requests_) {
       for (const auto& [slug, ignored] : request.items) {
         if (!is_last_ && items > 48 && !chance_.one_in(items / 24)) continue;
-        const auto answer = (*snapshot)->query(kCountOf, {{"slug", slug}}, "");
+        const auto answer = engine::query_snapshot(**snapshot, kCountOf, {{"slug", slug}});
         if (!answer) return failed_look("query", answer.error());
         const auto found = expected.find(slug);
         const auto count = count_in(answer);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/query_run.h"
 #include "support/graph_fixture.h"
 #include "txn/sim/founding.h"
 #include "txn/write/intent_recovery.h"
@@ -43,7 +44,7 @@ Options options_of(const Request& request) {
 template <class Out, class Second>
 Status read_pairs(const engine::SnapshotCore& snapshot, const std::string& text, Out& out) {
   BRAID_ASSIGN(const QueryResult answer,
-               snapshot.query("query q() { match { " + text + " }", {}, ""));
+               engine::query_snapshot(snapshot, "query q() { match { " + text + " }", {}));
   for (const auto& row : answer.rows) {
     out.emplace(*row[0].template as<std::string>(), *row[1].template as<Second>());
   }

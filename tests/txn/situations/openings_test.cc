@@ -5,6 +5,7 @@
 #include <list>
 
 #include "base/env/file_system.h"
+#include "engine/admin/export.h"
 #include "situation_fixture.h"
 #include "storage/directory/graph_directory.h"
 #include "storage/log/file_log.h"
@@ -46,7 +47,7 @@ std::string make_graph(SimMachine& machine) {
 Result<std::string> shown_by(engine::GraphCore& core) {
   std::string text;
   BRAID_ASSIGN(const auto snapshot, core.snapshot("main"));
-  BRAID_TRY(snapshot->export_jsonl({}, [&](std::string_view piece) -> Status {
+  BRAID_TRY(engine::export_jsonl(*snapshot, {}, [&](std::string_view piece) -> Status {
     text += piece;
     return Unit{};
   }));

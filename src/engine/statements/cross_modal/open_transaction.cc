@@ -14,6 +14,7 @@
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/empty_answer.h"
 #include "engine/statements/front_end.h"
+#include "engine/statements/query_run.h"
 #include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
 #include "txn/domain/cross_modal/cross_modal_domain.h"
@@ -205,7 +206,7 @@ Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const
     return rows_of_write(query, std::move(*returned));
   }
   if ((*compiled)->statement().mode == algebra::Statement::Mode::explain) {
-    Result<QueryResult> plan = snapshot_->run(query, parameters, {});
+    Result<QueryResult> plan = collect_query(*snapshot_, query, parameters, {});
     if (plan && has_writes()) plan->warnings.clear();  // they do not know the staged rows
     return plan;
   }

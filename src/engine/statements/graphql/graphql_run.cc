@@ -8,6 +8,7 @@
 #include "engine/core/handles.h"
 #include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/query_run.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/graphql/response.h"
 #include "storage/table/mutation_builder.h"
@@ -76,7 +77,7 @@ Result<Value::List> GraphqlRun::column(const graphql::Statement& statement, cons
   const QueryText query{statement.text, {}, Language::kCypher};
   const auto result = std::make_shared<QueryResult>();
   if (area_ == nullptr) {
-    BRAID_ASSIGN(*result, snapshot_.run(query, statement.parameters, reading_));
+    BRAID_ASSIGN(*result, collect_query(snapshot_, query, statement.parameters, reading_));
   } else {
     GraphCore& core = *snapshot_.core();
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());

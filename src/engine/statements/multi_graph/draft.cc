@@ -9,6 +9,7 @@
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/multi_graph/site.h"
+#include "engine/statements/query_run.h"
 #include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
 #include "engine/statements/stored_rows.h"
@@ -92,7 +93,7 @@ Result<QueryResult> Draft::run_text(const QueryText& query,
   if (!compiled->is_query()) {
     BRAID_TRY(stage(mutation_request(core(), query, statement.parameters, options_, returned)));
   } else if (compiled->statement().mode == algebra::Statement::Mode::explain) {
-    BRAID_ASSIGN(*returned, snapshot_->run(query, statement.parameters, {}));
+    BRAID_ASSIGN(*returned, collect_query(*snapshot_, query, statement.parameters, {}));
     returned->warnings.clear();  // they do not know the staged rows
     return std::move(*returned);
   } else {
