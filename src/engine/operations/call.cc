@@ -283,6 +283,22 @@ ExportSink Call::output_sink() {
   return [this](std::string_view piece) { return reply_bytes(piece); };
 }
 
+Value::Object Call::report_receipt(const Receipt& receipt) {
+  receipt_ = receipt;
+  return receipt_object(receipt);
+}
+
+Value::Object Call::report_receipt(const BranchReceipt& receipt) {
+  receipt_ = {};
+  receipt_.commit = receipt.commit;
+  receipt_.version = receipt.version;
+  receipt_.position = receipt.position;
+  receipt_.key = receipt.key;
+  receipt_.key_valid_until_ms = receipt.key_valid_until_ms;
+  receipt_.replayed = receipt.replayed;
+  return branch_receipt_object(receipt);
+}
+
 Status Call::reply_committed(const Value::Object& receipt, std::string_view text) {
   Status sent = text.empty() ? reply(receipt) : reply(receipt, text);
   if (sent) sent = flush();
@@ -291,7 +307,7 @@ Status Call::reply_committed(const Value::Object& receipt, std::string_view text
 }
 
 Status Call::reply_receipt(const Receipt& receipt, std::string_view unchanged_reason) {
-  const Value::Object object = receipt_object(receipt);
+  const Value::Object object = report_receipt(receipt);
   BRAID_TRY(is_recorded(receipt) ? reply_committed(object) : reply(object));
   BRAID_TRY(flush());
   if (receipt.commit || wants_json(arguments_)) return Unit{};
@@ -319,7 +335,7 @@ Status Call::reply_rows_and_receipt(const QueryResult& rows, Value::Object recei
 }
 
 Status Call::reply_returned(const StatementResult& result) {
-  return reply_returned(result, receipt_object(result.receipt));
+  return reply_returned(result, report_receipt(result.receipt));
 }
 
 Status Call::reply_returned(const StatementResult& result, Value::Object receipt) {

@@ -113,6 +113,15 @@ class Call {
   Status reply_bytes(std::string_view bytes);
   /// reply_bytes() as a sink. The result must not outlive this object.
   ExportSink output_sink();
+  /// Keeps the receipt for the adapter, and returns its members for a reply.
+  Value::Object report_receipt(const Receipt& receipt);
+  Value::Object report_receipt(const BranchReceipt& receipt);
+  /// For a reply that has only some members of a receipt. The others have their defaults.
+  void set_receipt(Receipt receipt) { receipt_ = std::move(receipt); }
+  /// For a reply that says only whether it repeats an earlier one.
+  void set_replayed(bool is_replayed) { receipt_.replayed = is_replayed; }
+  /// The receipt of the last write that was reported. A procedure makes it that of its statement.
+  const Receipt& receipt() const { return receipt_; }
   /// Delivers the receipt of a durable write at once. If that or later output fails, the error says
   /// that the write is committed, and carries the receipt's `commit` and `key`.
   Status reply_committed(const Value::Object& receipt, std::string_view text = {});
@@ -181,6 +190,7 @@ class Call {
   std::optional<Source> source_;
   std::vector<Error> bad_rows_;
   std::optional<ErrorCode> failure_;
+  Receipt receipt_;
   /// The last receipt that reply_committed() was given.
   std::optional<Value::Object> committed_;
   bool has_begun_ = false;

@@ -227,26 +227,6 @@ Value::Object receipt_object(const Receipt& receipt) {
   return out;
 }
 
-Receipt receipt_in(const Value::Object& result) {
-  const auto number = [&](const char* name) { return json::member<std::uint64_t>(result, name); };
-  const auto commit = Ulid::parse(json::member<std::string>(result, "commit"));
-  Receipt out{{},
-              {number("version")},
-              {number("position")},
-              {number("sequence")},
-              number("nodes_inserted"),
-              number("nodes_updated"),
-              number("edges_inserted"),
-              number("edges_updated"),
-              number("nodes_deleted"),
-              number("edges_deleted"),
-              json::member<std::string>(result, "key")};
-  if (commit) out.commit = CommitId{*commit};
-  out.key_valid_until_ms = json::member<DateTime>(result, "key_valid_until").ms;
-  out.replayed = json::member<bool>(result, "replayed");
-  return out;
-}
-
 Value::Object branch_receipt_object(const BranchReceipt& receipt) {
   Value::Object out = branch_object(receipt);
   add(out, "position", receipt.position.value);

@@ -31,8 +31,6 @@ std::string_view change_name(RowChange::Kind kind);
 char sign_of(RowChange::Kind kind);
 
 Value::Object receipt_object(const Receipt& receipt);
-/// From those members of receipt_object() that the result of a write has.
-Receipt receipt_in(const Value::Object& result);
 
 Value::Object branch_receipt_object(const BranchReceipt& receipt);
 QueryResult branch_rows(const std::vector<BranchInfo>& branches);

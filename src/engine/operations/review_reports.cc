@@ -266,7 +266,12 @@ Result<std::string> readiness_text(const review::Readiness& readiness, Vectors s
   return text;
 }
 
-Value::Object review_receipt_object(Value::Object fields, const Receipt& receipt) {
+Value::Object review_receipt_object(Call& call, Value::Object fields, const Receipt& receipt) {
+  Receipt reported;
+  reported.position = receipt.position;
+  reported.key = receipt.key;
+  reported.replayed = receipt.replayed;
+  call.set_receipt(std::move(reported));
   append_fields(fields, make_fields({{"position", receipt.position.value},
                                      {"key", receipt.key},
                                      {"replayed", receipt.replayed}}));

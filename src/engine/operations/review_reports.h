@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "braid/review.h"
+#include "engine/operations/call.h"
 #include "engine/operations/vectors.h"
 
 namespace braid::ops {
@@ -29,6 +30,6 @@ Value::Object readiness_object(const review::Readiness& readiness, bool keeps_ty
 Result<std::string> readiness_text(const review::Readiness& readiness, Vectors shown);
 
 /// `fields`, followed by what a receipt says of a write without a graph commit.
-Value::Object review_receipt_object(Value::Object fields, const Receipt& receipt);
+Value::Object review_receipt_object(Call& call, Value::Object fields, const Receipt& receipt);
 
 }  // namespace braid::ops

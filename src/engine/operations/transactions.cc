@@ -53,8 +53,13 @@ Value::Object readable_fields(Value::Object fields) {
   return fields;
 }
 
-Value::Object transaction_receipt(const Receipt& receipt, bool is_with_mutation) {
-  const Value::Object all = receipt_object(receipt);
+Value::Object transaction_receipt(Call& call, const Receipt& receipt, bool is_with_mutation) {
+  Receipt reported = receipt;
+  if (!is_with_mutation) {
+    reported.version = {};
+    reported.sequence = {};
+  }
+  const Value::Object all = call.report_receipt(reported);
   Value::Object out;
   for (std::size_t i = 0; i < all.names.size(); ++i) {
     const std::string& name = all.names[i];
@@ -136,7 +141,7 @@ Status commit_transaction(Call& call, const std::function<Status(Graph&, Transac
     }
     if (!done && !has_mutation(arguments)) return done.error();
     if (!done) return statement_error(input.script->placed(done.error(), 0), call, input);
-    Value::Object printed = transaction_receipt(done->receipt, has_mutation(arguments));
+    Value::Object printed = transaction_receipt(call, done->receipt, has_mutation(arguments));
     if (transaction.mutation) {
       engine::TypedResult rows = engine::with_types(
           std::move(done->returned), graph, {*transaction.mutation, write.name, write.language},

@@ -67,7 +67,7 @@ Value text_or_base64(const std::string& bytes);
 /// Applies text_or_base64() to each blob.
 Value::Object readable_fields(Value::Object fields);
 /// The receipt, then the result. Without a mutation, the members about graph rows are left out.
-Value::Object transaction_receipt(const Receipt& receipt, bool is_with_mutation);
+Value::Object transaction_receipt(Call& call, const Receipt& receipt, bool is_with_mutation);
 
 /// Adds `operations` and `outbox` to the object of a commit that changed a domain.
 void add_domain_changes(Value::Object& commit, const CommitDetail& detail);

@@ -209,19 +209,25 @@ Status add_write_options(const MutateOptions& how, ops::Arguments& arguments) {
   return Unit{};
 }
 
-Result<QueryResult> call_row(const ops::Operation& row, const Value::Object& fields,
-                             const Graph& graph, const MutateOptions& how,
-                             base::Reservation* memory = nullptr) {
+Result<StatementResult> call_row(const ops::Operation& row, const Value::Object& fields,
+                                 const Graph& graph, const MutateOptions& how,
+                                 base::Reservation* memory = nullptr) {
   QueryResult result;
+  Receipt receipt;
   const Status done = [&]() -> Status {
     BRAID_ASSIGN(api::CommandRequest request, api::request_of(row, fields));
     BRAID_TRY(add_write_options(how, request.arguments));
     BRAID_TRY(request.arguments.check_values());
     BRAID_TRY(request.arguments.check_together());
     ProcedureCall call(request, graph, result, memory);
-    return row.run(call);
+    BRAID_TRY(row.run(call));
+    receipt = call.receipt();
+    return Unit{};
   }();
-  if (done) return result;
+  // The rows report these, so the statement does not repeat them.
+  receipt.results.clear();
+  receipt.vectors_missing = receipt.vectors_stale = 0;
+  if (done) return StatementResult{std::move(receipt), std::move(result)};
   constexpr std::size_t kDetailBytesMax = 16'384;
   const Error error = base::without_span(base::spell(done.error(), spell_in_cypher));
   if (result.rows.empty() || error.kind() == ErrorKind::kDenied) return error;
@@ -243,8 +249,8 @@ Status yield_values(const ops::Operation& row, apoc::Routine& call, StatementOri
   }
   BRAID_ASSIGN(const Value::Object fields, given_fields(row, call, origin));
   base::Reservation memory(call.budget);
-  BRAID_ASSIGN(const QueryResult result, call_row(row, fields, origin.graph, {}, &memory));
-  return emit_values(call, result.rows);
+  BRAID_ASSIGN(const StatementResult result, call_row(row, fields, origin.graph, {}, &memory));
+  return emit_values(call, result.returned.rows);
 }
 
 /// WriteOptions::resolved for a call with these fields. The operation itself reports a revision
@@ -271,11 +277,7 @@ Result<BoundCommand> bind_row(const ops::Operation& row, apoc::Routine& call,
   out.run = [&row, fields, resolved](Graph& graph, MutateOptions how) -> Result<StatementResult> {
     if (write::is_rehearsed(how) && !*resolved) *resolved = resolve_field(row, fields, graph, how);
     how.resolved = *resolved;
-    StatementResult done;
-    BRAID_ASSIGN(done.returned, call_row(row, fields, graph, how));
-    if (!done.returned.rows.empty())
-      done.receipt = ops::receipt_in(*done.returned.rows.back().front().as<Value::Object>());
-    return done;
+    return call_row(row, fields, graph, how);
   };
   return out;
 }

@@ -26,7 +26,7 @@ Status run_create(Call& call) {
         const BranchReceipt receipt,
         graph.create_branch(arguments.text(kName),
                             branch_options(write_options_of(arguments), arguments.text(kFrom))));
-    return call.reply_committed(branch_receipt_object(receipt));
+    return call.reply_committed(call.report_receipt(receipt));
   });
 }
 
@@ -44,7 +44,7 @@ Status run_delete(Call& call) {
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const BranchReceipt receipt,
                  graph.delete_branch(name, branch_options(write_options_of(arguments))));
-    Value::Object object = branch_receipt_object(receipt);
+    Value::Object object = call.report_receipt(receipt);
     object.names.front() = "deleted";
     return call.reply_committed(object);
   });

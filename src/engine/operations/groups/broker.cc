@@ -101,7 +101,7 @@ Status run_consume(Call& call) {
     Value::List messages;
     for (std::vector<Value>& row : rows.rows)
       messages.emplace_back(Value::Object{rows.columns, std::move(row)});
-    Value::Object printed = transaction_receipt(receipt, false);
+    Value::Object printed = transaction_receipt(call, receipt, false);
     printed.values.back() = std::move(messages);  // the result's last field
     return receipt.commit ? call.reply_committed(printed) : call.reply(printed);
   });

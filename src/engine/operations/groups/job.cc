@@ -153,7 +153,7 @@ Status reply_outcome(Call& call, const job::Outcome& outcome) {
     BRAID_TRY(call.reply(object));
   } else {
     BRAID_TRY(call.reply_committed(
-        transaction_receipt(receipt, outcome.state == job::State::kSucceeded)));
+        transaction_receipt(call, receipt, outcome.state == job::State::kSucceeded)));
   }
   return Unit{};
 }

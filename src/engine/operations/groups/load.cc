@@ -94,7 +94,7 @@ Status reply_outcome(Call& call, const Receipt& receipt, const Value::Object& pl
   const Arguments& arguments = call.arguments();
   if (!arguments.has(kRejects) && !arguments.has(kDryRun) && plan.names.empty())
     return call.reply_receipt(receipt, "the input has no rows, or all already had these values");
-  Value::Object object = receipt_object(receipt);
+  Value::Object object = call.report_receipt(receipt);
   if (arguments.has(kDryRun)) append_field(object, "dry_run", true);
   append_fields(object, plan);
   if (receipt.replayed && plan.names.empty())

@@ -338,7 +338,7 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result,
     if (result.source_deleted) append_field(object, "source_deleted", true);
     if (!result.changes.empty()) append_field(object, "changes", changes_text(result.changes));
   }
-  if (result.receipt) append_fields(object, receipt_object(*result.receipt));
+  if (result.receipt) append_fields(object, call.report_receipt(*result.receipt));
   BRAID_TRY(result.receipt && result.receipt->commit ? call.reply_committed(object)
                                                      : call.reply(object));
   if (is_json) return Unit{};

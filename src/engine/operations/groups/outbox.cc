@@ -135,6 +135,7 @@ std::string event_text(const outbox::Event& event) {
 }
 
 Status reply_batch(Call& call, const outbox::Batch& batch) {
+  call.set_replayed(batch.replayed);
   const auto if_leased = [&](const Value& value) { return batch.events.empty() ? Value() : value; };
   Value::Object object =
       columnar::make_fields({{"consumer", call.arguments().text(kConsumer)},
@@ -198,7 +199,7 @@ Status run_delete(Call& call) {
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const Receipt receipt, outbox::delete_consumer(graph, arguments.text(kConsumer),
                                                                 without_branch(arguments)));
-    return call.reply_committed(transaction_receipt(receipt, false));
+    return call.reply_committed(transaction_receipt(call, receipt, false));
   });
 }
 
@@ -209,7 +210,7 @@ Status run_rewind(Call& call) {
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const Receipt receipt, outbox::rewind(graph, arguments.text(kConsumer), target,
                                                        without_branch(arguments)));
-    return call.reply_committed(transaction_receipt(receipt, false));
+    return call.reply_committed(transaction_receipt(call, receipt, false));
   });
 }
 

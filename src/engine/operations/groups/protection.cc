@@ -85,7 +85,8 @@ Status run_protect(Call& call) {
       if (before.branch == protection.branch && !receipt->replayed)
         note_lowering(call, before, protection);
     }
-    return call.reply_committed(review_receipt_object(protection_object(protection), *receipt));
+    return call.reply_committed(
+        review_receipt_object(call, protection_object(protection), *receipt));
   });
 }
 
@@ -95,7 +96,8 @@ Status run_unprotect(Call& call) {
     BRAID_ASSIGN(const Receipt receipt,
                  review::unprotect(graph, name, write_options_of(call.arguments())));
     return call.reply_committed(review_receipt_object(
-        make_fields({{"branch", name}, {"was_protected", receipt.commit.has_value()}}), receipt));
+        call, make_fields({{"branch", name}, {"was_protected", receipt.commit.has_value()}}),
+        receipt));
   });
 }
 

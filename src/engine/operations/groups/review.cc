@@ -107,7 +107,7 @@ Status write_request(Call& call, const Work& work) {
     warn_of_rows(call, done.warnings);
     Value::Object object = columnar::make_fields({{"request", done.number}});
     if (done.comment != 0) append_field(object, "comment", done.comment);
-    return call.reply_committed(review_receipt_object(std::move(object), done.receipt));
+    return call.reply_committed(review_receipt_object(call, std::move(object), done.receipt));
   });
 }
 
@@ -227,7 +227,7 @@ Status run_discard(Call& call) {
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const MergeResult result, review::discard(graph, what, how));
     warn_of_rows(call, result.warnings);
-    return call.reply_committed(receipt_object(result.receipt.value_or(Receipt{})));
+    return call.reply_committed(call.report_receipt(result.receipt.value_or(Receipt{})));
   });
 }
 
@@ -246,7 +246,7 @@ Status run_join(Call& call) {
   const auto work = [&](Graph& graph) -> Status {
     BRAID_ASSIGN(const MergeResult result, review::join(graph, what, how));
     warn_of_rows(call, result.warnings);
-    Value::Object object = result.receipt ? receipt_object(*result.receipt)
+    Value::Object object = result.receipt ? call.report_receipt(*result.receipt)
                                           : columnar::make_fields({{"dry_run", true}});
     if (wants_json(given)) append_field(object, "joined", row_pairs_object(result.duplicates));
     BRAID_TRY(result.receipt ? call.reply_committed(object) : call.reply(object));

@@ -160,7 +160,7 @@ Status run_apply(Call& call) {
     }
     if (!result) return result.error();
     reply_schema_warnings(call, text);
-    Value::Object object = receipt_object(result->receipt);
+    Value::Object object = call.report_receipt(result->receipt);
     append_field(object, "schema", schema_changes_value(result->changes));
     add_mutation_warnings(call, result->warnings, object);
     if (!wants_json(arguments)) {

@@ -222,7 +222,7 @@ Status append_in_parts(Call& call, const std::vector<series::Point>& points,
           series::append(id_of(arguments), {part.begin(), part.end()}, policy));
       const Result<Receipt> receipt = graph.commit(transaction, write);
       if (!receipt) return receipt.error().with("parts_committed", number - 1);
-      BRAID_TRY(call.reply_committed(transaction_receipt(*receipt, false)));
+      BRAID_TRY(call.reply_committed(transaction_receipt(call, *receipt, false)));
     }
     return Unit{};
   });

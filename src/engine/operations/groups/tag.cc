@@ -29,7 +29,7 @@ Status change_tag(Call& call, TagMethod method, std::string_view member) {
       write_options_of(arguments), arguments.text(arguments.has(kFrom) ? kFrom : kRevision));
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const BranchReceipt receipt, (graph.*method)(arguments.text(kName), how));
-    Value::Object object = branch_receipt_object(receipt);
+    Value::Object object = call.report_receipt(receipt);
     object.names.front() = member;
     return call.reply_committed(object);
   });

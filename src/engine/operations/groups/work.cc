@@ -201,6 +201,7 @@ Status submit_in_parts(Call& call, Graph& graph, std::string_view text,
         is_replayed = is_replayed && receipt->replayed;
         return Unit{};
       }));
+  call.set_replayed(is_replayed);
   return call.reply_committed(columnar::make_fields(
       {{"submitted", submitted}, {"commits", commits}, {"replayed", is_replayed}}));
 }
@@ -246,7 +247,7 @@ Status run_claim(Call& call) {
           .with("remedy", arguments.has(kKey) ? "claim with a new key when a lease has ended"
                                               : "claim again when a lease has ended");
     }
-    const Value::Object receipt = transaction_receipt(claim.receipt, false);
+    const Value::Object receipt = transaction_receipt(call, claim.receipt, false);
     return claim.receipt.commit ? call.reply_committed(receipt) : call.reply(receipt);
   });
 }
@@ -283,7 +284,7 @@ Status run_finish(Call& call) {
     BRAID_ASSIGN(
         const Receipt receipt,
         queues.finish_with_merge(ticket_of(arguments), arguments.text(kMerge), finish, merge));
-    return call.reply_committed(transaction_receipt(receipt, true));
+    return call.reply_committed(transaction_receipt(call, receipt, true));
   });
 }
 
