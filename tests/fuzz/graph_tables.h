@@ -14,6 +14,7 @@
 #include "base/value/document.h"
 #include "formats/input/tabular/graph/graph_file.h"
 #include "formats/input/tabular/json/json_source.h"
+#include "formats/input/warnings.h"
 
 namespace braid::fuzz {
 
@@ -50,7 +51,7 @@ inline Result<std::string> graph_rows(std::string_view text, InputFormat format,
   for (std::size_t i = 0; i < opened.tables->tables().size(); ++i) {
     BRAID_TRY(append_rows(*opened.tables, i, rows));
   }
-  for (const LoadWarning& warning : warnings.all())
+  for (const load::Warning& warning : warnings.all())
     rows += load::published(warning).message + warning.column;
   return rows;
 }

@@ -70,8 +70,8 @@ Error with_texts(const Error& error, const Change& change) {
 
 }  // namespace
 
-std::string spell(std::string_view marked, const Speller& speller, std::string_view marker) {
-  MarkedReader reader{marked, marker};
+std::string spell(MarkedView marked, const Speller& speller, std::string_view marker) {
+  MarkedReader reader{marked.text_, marker};
   std::string out;
   while (!reader.rest.empty()) {
     if (reader.next(out) != '<') continue;
@@ -86,14 +86,14 @@ std::string spell(std::string_view marked, const Speller& speller, std::string_v
   return out;
 }
 
-std::string plain(std::string_view marked, std::string_view marker) {
+std::string plain(MarkedView marked, std::string_view marker) {
   return spell(marked, [](const Reference& found, std::string& out) { out += found.text; }, marker);
 }
 
-std::string with_marker(std::string_view marked, std::string_view marker) {
+std::string with_marker(MarkedView marked, std::string_view marker) {
   if (marker.empty()) return plain(marked);
   std::string out;
-  for (MarkedReader reader{marked, kMarker}; !reader.rest.empty();) {
+  for (MarkedReader reader{marked.text_, kMarker}; !reader.rest.empty();) {
     if (const char bracket = reader.next(out)) out.append(marker) += bracket;
   }
   return out;

@@ -10,12 +10,16 @@
 //
 // The result is *marked text*: each bracket has a marker, which is not UTF-8 and so cannot be
 // mistaken for a user's text. An Error takes marked text. Other outputs need plain() or spell().
+// Keep marked text in a MarkedText or a MarkedView, which no output accepts. A string holds it only
+// while a message is composed.
 // Layer: util. Threads: pure functions.
 #pragma once
 
+#include <concepts>
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "braid/error.h"
@@ -38,12 +42,55 @@ struct Reference {
 /// Appends a reference to the text so far.
 using Speller = std::function<void(const Reference&, std::string& out)>;
 
-std::string spell(std::string_view marked, const Speller& speller,
-                  std::string_view marker = kMarker);
+/// Marked text that something else owns, such as a literal. Any text converts to it, but only
+/// spell(), plain() and with_marker() convert it back.
+class MarkedView {
+ public:
+  constexpr MarkedView() = default;
+  template <class Text>
+    requires std::convertible_to<const Text&, std::string_view>
+  constexpr explicit(false) MarkedView(const Text& text) : text_(text) {}
+
+  constexpr bool empty() const { return text_.empty(); }
+
+ private:
+  friend class MarkedText;
+  friend std::string spell(MarkedView marked, const Speller& speller, std::string_view marker);
+  friend std::string with_marker(MarkedView marked, std::string_view marker);
+
+  std::string_view text_;
+};
+
+/// As MarkedView, but it owns the text.
+class MarkedText {
+ public:
+  MarkedText() = default;
+  explicit(false) MarkedText(std::string text) : text_(std::move(text)) {}
+  explicit(false) MarkedText(const char* text) : text_(text) {}
+  explicit(false) MarkedText(MarkedView text) : text_(text.text_) {}
+  explicit(false) operator MarkedView() const { return text_; }
+
+  bool empty() const { return text_.empty(); }
+  MarkedText& operator+=(MarkedView more) {
+    text_ += more.text_;
+    return *this;
+  }
+  friend MarkedText operator+(MarkedText text, MarkedView more) {
+    text += more;
+    return text;
+  }
+  friend bool operator==(const MarkedText&, const MarkedText&) = default;
+
+ private:
+  std::string text_;
+};
+
+std::string spell(MarkedView marked, const Speller& speller, std::string_view marker = kMarker);
 /// With the default spelling.
-std::string plain(std::string_view marked, std::string_view marker = kMarker);
+std::string plain(MarkedView marked, std::string_view marker = kMarker);
 /// For a client that spells references itself, and has chosen this marker. Empty: plain().
-std::string with_marker(std::string_view marked, std::string_view marker);
+/// With kMarker, the result is the marked text itself, for an Error.
+std::string with_marker(MarkedView marked, std::string_view marker);
 
 /// The marked text of the error's message, or of one of its details.
 std::string marked_text(const Error& error, const std::string& text);

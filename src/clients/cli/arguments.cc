@@ -372,7 +372,7 @@ CommandText describe_program(const Commands& commands) {
 std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const WordList& words,
                                                const Surroundings& surroundings) {
   CLI::App program(std::string(kProgramSummary), "braid");
-  program.set_help_flag("-h,--help", std::string(kHelpFlag.help));
+  program.set_help_flag("-h,--help", base::plain(kHelpFlag.help));
   program.require_subcommand(0, 1);
   ParsedOption version;
   version.declared = kVersionFlag;

@@ -61,7 +61,8 @@ std::string command_overview(const Commands& commands) {
     text += fmt::format("{}:\n", group.heading);
     for (const std::string_view name : group.words()) {
       const auto command = std::ranges::find(commands, name, &Command::name);
-      if (command != commands.end()) text += fmt::format("  {:<9}{}\n", name, command->summary);
+      if (command != commands.end())
+        text += fmt::format("  {:<9}{}\n", name, base::plain(command->summary));
     }
     text += '\n';
   }

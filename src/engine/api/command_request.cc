@@ -37,7 +37,7 @@ bool is_json_field(const ops::Operation& command, const ops::Field& option) {
   return !option.is_local || (option.is_file() && !command.is_served());
 }
 
-std::string field_help_of(const ops::Field& option) {
+base::MarkedText field_help_of(const ops::Field& option) {
   if (option.name == kFromFileOption.name) return "The value is in base 64";
   if (option.name == kRejectsOption.name) return "Load the good rows, and return the others";
   if (option.name == ops::kActor.name) return "Refuse the request unless the caller is this actor";
@@ -109,7 +109,7 @@ std::vector<Field> fields_of(const ops::Operation& command) {
     // Every option of a file repeats on the command line, once for each file.
     const bool repeats = file_setting(command, option.name) == nullptr
                              ? option.repeats
-                             : option.help.ends_with("repeatable");
+                             : base::plain(option.help).ends_with("repeatable");
     field.is_list = repeats || option.is_file_list || option.value_count > 1;
     field.choices.assign(option.choices.begin(), option.choices.end());
     if (is_json_field(command, option)) fields.push_back(std::move(field));

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/references.h"
 #include "braid/caller.h"
 
 namespace braid::api {
@@ -46,7 +47,7 @@ struct Field {
   enum class Type : std::uint8_t { kString, kInteger, kNumber, kBoolean, kObject, kAny };
   std::string name;
   Type type = Type::kString;
-  std::string help = {};
+  base::MarkedText help = {};
   bool is_required = false;
   /// An array of `type`; in a query string, a repeated parameter.
   bool is_list = false;

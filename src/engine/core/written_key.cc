@@ -44,7 +44,7 @@ Result<Value> written_key_value(const schema::Property& property, std::string_vi
                          {.name = property.name}, property.type, 1, warnings, value);
   if (problem) return refusal(problem->message);
   // A load guesses and warns, but an erasure cannot be undone. Rounding is not a guess.
-  for (const LoadWarning& warning : warnings.all()) {
+  for (const load::Warning& warning : warnings.all()) {
     if (warning.kind != "float_precision") return refusal("it can be read in more than one way");
   }
   return value;

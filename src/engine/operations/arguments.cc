@@ -89,9 +89,9 @@ Status Arguments::check_together() const {
       return invalid_field(field.reference(),
                            "it excludes " + operation_->named(field.excludes).reference());
   }
-  std::string problem = operation_->check == nullptr ? "" : operation_->check(*this);
+  const base::MarkedText problem = operation_->check == nullptr ? "" : operation_->check(*this);
   if (problem.empty()) return Unit{};
-  return Error(ErrorCode::bad_request, std::move(problem));
+  return Error(ErrorCode::bad_request, base::with_marker(problem, base::kMarker));
 }
 
 }  // namespace braid::ops

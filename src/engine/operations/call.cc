@@ -21,11 +21,11 @@ namespace {
 
 /// What a write reports about a clock that may be wrong. Call it before the write.
 /// Errors are ignored: the operation itself reports a graph that cannot be read.
-std::vector<std::string> clock_notes(const Arguments& arguments, const Graph& graph) {
-  std::vector<std::string> notes;
+std::vector<base::MarkedText> clock_notes(const Arguments& arguments, const Graph& graph) {
+  std::vector<base::MarkedText> notes;
   constexpr std::uint64_t kMinuteMs = 60'000;
   if (const auto ahead_ms = engine::last_write_ahead_ms(graph); ahead_ms && *ahead_ms > kMinuteMs) {
-    notes.push_back(fmt::format(
+    notes.emplace_back(fmt::format(
         "the last write is dated {} minutes ahead of this clock, so one of the two clocks is "
         "wrong; leases and retention follow this one",
         (*ahead_ms + (kMinuteMs / 2)) / kMinuteMs));
@@ -35,7 +35,7 @@ std::vector<std::string> clock_notes(const Arguments& arguments, const Graph& gr
   const auto age_ms = duration_of(arguments.text(kAge));
   if (!age_ms) return notes;
   if (const auto from = engine::retention_held_at(graph, *age_ms); from && *from) {
-    notes.push_back(
+    notes.emplace_back(
         fmt::format("the clock may have jumped ahead, so <older_than> counts back from {}; if the "
                     "clock is right, add <accept_clock>"_refs,
                     columnar::to_text(**from)));
@@ -162,7 +162,7 @@ Status Call::write_graph(const std::function<Status(Graph&)>& body) const {
   return with_writer([&](Graph& graph) -> Status {
     const auto notes = clock_notes(arguments_, graph);
     BRAID_TRY(body(graph));  // a failed operation reports only its error
-    for (const std::string& text : notes) note(text);
+    for (const base::MarkedText& text : notes) note(text);
     return Unit{};
   });
 }
@@ -349,7 +349,7 @@ Status Call::reply_returned(const StatementResult& result, Value::Object receipt
   return unprinted_commit(receipt, sent.error());
 }
 
-void Call::note(const std::string& marked) const {
+void Call::note(base::MarkedView marked) const {
   const std::string text = base::plain(marked);
   notify({{{"notice"}, {text}}, fmt::format("note: {}\n", text)});
 }

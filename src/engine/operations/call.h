@@ -154,7 +154,7 @@ class Call {
 
   virtual Host& host() const;
   virtual void notify(const Notice& notice) const = 0;
-  void note(const std::string& marked) const;
+  void note(base::MarkedView marked) const;
   /// Shows a line in place of the previous one; empty removes it. Any thread, one at a time.
   virtual void show_progress(std::string_view /*text*/) const {}
   /// Succeeds if `yes` is given or the user agrees. `consequence` says what the operation will do.

@@ -152,7 +152,7 @@ RowName named_row(const Arguments& arguments) {
   return {name[0], name[1], is_edge};
 }
 
-std::string check_row_is_named(const Arguments& arguments) {
+base::MarkedText check_row_is_named(const Arguments& arguments) {
   if (arguments.has(kOneNode) || arguments.has(kOneEdge)) return {};
   return "name a row with <node TYPE ID> or <edge TYPE ID>"_refs;
 }

@@ -29,32 +29,32 @@ std::string check_fence(std::string_view value);
 std::string check_memory_size_from(std::uint64_t bytes_min, std::string_view value);
 
 // The common kinds of field.
-constexpr Field flag_field(std::string_view name, std::string_view help) {
+constexpr Field flag_field(std::string_view name, base::MarkedView help) {
   return {.name = name, .type = FieldType::kFlag, .help = help};
 }
 /// A required positional text.
-constexpr Field argument_field(std::string_view name, std::string_view help) {
+constexpr Field argument_field(std::string_view name, base::MarkedView help) {
   return {.name = name, .help = help, .is_required = true, .is_positional = true};
 }
 constexpr Field number_field(std::string_view name, std::string_view placeholder,
-                             std::string_view help) {
+                             base::MarkedView help) {
   return {name, FieldType::kInteger, placeholder, help, {}, check_number};
 }
 constexpr Field positive_field(std::string_view name, std::string_view placeholder,
-                               std::string_view help) {
+                               base::MarkedView help) {
   return {name, FieldType::kInteger, placeholder, help, {}, check_positive_number};
 }
 /// The length of a list, where 0 stands for all.
-constexpr Field limit_field(std::string_view help) {
+constexpr Field limit_field(base::MarkedView help) {
   return number_field("limit", "N", help).with_default("0");
 }
-constexpr Field duration_field(std::string_view name, std::string_view help) {
+constexpr Field duration_field(std::string_view name, base::MarkedView help) {
   return {.name = name, .placeholder = "DURATION", .help = help, .check = check_duration};
 }
-constexpr Field seconds_field(std::string_view name, std::string_view help) {
+constexpr Field seconds_field(std::string_view name, base::MarkedView help) {
   return {name, FieldType::kNumber, "SECONDS", help, {}, check_seconds};
 }
-constexpr Field size_field(std::string_view name, std::string_view help) {
+constexpr Field size_field(std::string_view name, base::MarkedView help) {
   return {.name = name, .placeholder = "SIZE", .help = help, .check = check_memory_size};
 }
 
@@ -117,7 +117,7 @@ inline constexpr Field kOneNode{
     .name = "node", .placeholder = "TYPE ID", .excludes = "edge", .value_count = 2};
 inline constexpr Field kOneEdge{.name = "edge", .placeholder = "TYPE ID", .value_count = 2};
 /// Several rows; see append_named_rows().
-constexpr Field rows_field(std::string_view name, std::string_view help) {
+constexpr Field rows_field(std::string_view name, base::MarkedView help) {
   return {.name = name, .placeholder = "TYPE ID", .help = help, .repeats = true, .value_count = 2};
 }
 
@@ -197,7 +197,7 @@ std::uint64_t duration_ms(const Arguments& arguments, const Field& field);
 /// Requires: kOneNode or kOneEdge is given.
 RowName named_row(const Arguments& arguments);
 /// An Operation::check that requires one of the two.
-std::string check_row_is_named(const Arguments& arguments);
+base::MarkedText check_row_is_named(const Arguments& arguments);
 /// For two repeatable fields that each take a type and an id.
 Status append_named_rows(const Arguments& arguments, const Field& node, const Field& edge,
                          std::vector<RowName>& rows);

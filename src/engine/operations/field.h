@@ -37,7 +37,7 @@ struct Field {
   /// Stands for the value in help, such as "N". Empty for flags and positional fields.
   std::string_view placeholder = {};
   /// For a positional field, a noun phrase: it also appears in the "is missing" error.
-  std::string_view help = {};
+  base::MarkedView help = {};
   /// The value if the field is absent. It is appended to the help.
   std::string_view default_value = {};
   /// Null accepts any text, including the empty string.
@@ -71,7 +71,7 @@ struct Field {
   constexpr bool is_flag() const { return type == FieldType::kFlag; }
   constexpr bool is_file() const { return type == FieldType::kFile; }
   /// The same field with a description that is specific to one operation.
-  constexpr Field with_help(std::string_view text) const {
+  constexpr Field with_help(base::MarkedView text) const {
     Field copy = *this;
     copy.help = text;
     return copy;
@@ -97,8 +97,8 @@ struct Field {
     return copy;
   }
 
-  /// The help text followed by the default value, as marked text.
-  std::string description() const;
+  /// The help text followed by the default value.
+  base::MarkedText description() const;
   /// As on the command line: "--if-commit", or "COMMIT" if it is positional.
   std::string spelled() const;
   /// As marked text, for a message.

@@ -14,6 +14,7 @@
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
+#include "formats/input/warnings.h"
 #include "formats/json/json.h"
 #include "storage/schema/catalog.h"
 
@@ -75,11 +76,11 @@ void drop_undeclared_foreign_keys(const schema::Schema& schema, const std::vecto
         tabular::find_edge_table(schema, options.type, options.from_type, options.to_type) !=
             nullptr)
       return false;
-    proposal.warnings.push_back({"not_a_foreign_key",
-                                 "the column gives no edges, because the schema lacks \"edge " +
-                                     options.type + ": " + options.from_type + " -> " +
-                                     options.to_type + '"',
-                                 step.name, 0, options.to_column});
+    proposal.warnings.push_back(load::published(
+        {"not_a_foreign_key",
+         "the column gives no edges, because the schema lacks \"edge " + options.type + ": " +
+             options.from_type + " -> " + options.to_type + '"',
+         step.name, 0, options.to_column}));
     return true;
   });
 }

@@ -344,7 +344,7 @@ std::string apply_input_field(std::string_view name, const std::string& text, In
   return {};
 }
 
-std::string check_input_fields(const Arguments& arguments, const Field& files) {
+base::MarkedText check_input_fields(const Arguments& arguments, const Field& files) {
   for (const InputSetting& setting : kInputSettings) {
     if (arguments.has(setting.field) && !arguments.has(files))
       return fmt::format("{} requires {}", setting.field.reference(), files.reference());
@@ -401,7 +401,7 @@ void warn_of_input(const Call& call, const LoadWarning& warning) {
   if (!place.empty()) place += ": ";
   if (!warning.column.empty()) place += fmt::format("column {}: ", warning.column);
   call.notify({{{"warning", "kind", "file", "line", "column"},
-                {well_formed(call.host().for_caller(load::published(warning).marked)), warning.kind,
+                {well_formed(call.host().for_caller(warning.marked)), warning.kind,
                  well_formed(warning.file), warning.line, well_formed(warning.column)}},
                fmt::format("warning: {}\n", printable(place + warning.message))});
 }

@@ -30,7 +30,7 @@ std::span<const Field> input_fields();
 std::string apply_input_field(std::string_view name, const std::string& text, InputOptions& input);
 
 /// For Operation::check. `files` is the field that names the files; it has Field::is_file_list.
-std::string check_input_fields(const Arguments& arguments, const Field& files);
+base::MarkedText check_input_fields(const Arguments& arguments, const Field& files);
 
 struct InputFile {
   /// kStandardInput or the path of one file.

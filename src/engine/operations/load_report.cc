@@ -24,7 +24,7 @@ Error with_warnings(Error error, std::span<const LoadWarning> warnings) {
   for (const LoadWarning& each : warnings.first(std::min(warnings.size(), kWarningsMax))) {
     std::string text = each.file.empty() ? "" : fmt::format("\"{}\": ", each.file);
     if (!each.column.empty()) text += fmt::format("column \"{}\": ", each.column);
-    error = error.with("warning", well_formed(text) + load::published(each).marked);
+    error = error.with("warning", well_formed(text) + each.marked);
   }
   return error;
 }

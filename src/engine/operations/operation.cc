@@ -11,9 +11,9 @@ namespace braid::ops {
 
 std::string not_empty(std::string_view value) { return value.empty() ? "must not be empty" : ""; }
 
-std::string Field::description() const {
-  if (default_value.empty()) return std::string(help);
-  return fmt::format("{} (default: {})", help, default_value);
+base::MarkedText Field::description() const {
+  if (default_value.empty()) return help;
+  return base::MarkedText(help) + fmt::format(" (default: {})", default_value);
 }
 
 std::string Field::spelled() const {

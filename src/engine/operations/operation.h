@@ -46,15 +46,15 @@ struct Operation {
   /// Such as "load" or "branch create". A group ("branch") is a row without `run`, and precedes its
   /// operations.
   std::string_view name = {};
-  /// One line, without a full stop. It is marked text, as are a field's help and a usage error.
-  std::string_view summary = {};
+  /// One line, without a full stop.
+  base::MarkedView summary = {};
   /// Complete command lines; at least one.
   std::vector<std::string_view> examples = {};
   /// Positional fields are matched in this order. Build the list with fields().
   std::vector<Field> fields = {};
   Access access = {};
-  /// Validates combinations of fields. Returns a usage error, or an empty string.
-  std::string (*check)(const Arguments&) = nullptr;
+  /// Validates combinations of fields. Returns a usage error, or an empty text.
+  base::MarkedText (*check)(const Arguments&) = nullptr;
   /// An adapter may call it again after a failure, unless Call::has_begun().
   Status (*run)(Call&) = nullptr;
   Omissions not_in = {};

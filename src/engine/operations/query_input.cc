@@ -48,7 +48,7 @@ Error with_parameter_hint(const Error& error, const Arguments& arguments) {
 
 }  // namespace
 
-std::string require_query(const Arguments& arguments) {
+base::MarkedText require_query(const Arguments& arguments) {
   if (arguments.has(kQueryText) || arguments.has(kQueryFile)) return {};
   return "a query is missing: specify <query TEXT> or <query_file FILE>"_refs;
 }

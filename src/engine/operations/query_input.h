@@ -65,7 +65,7 @@ Language default_language(std::string_view schema);
 std::size_t query_bytes_max(const Arguments& arguments);
 
 /// A Operation::check that requires -e or --file.
-std::string require_query(const Arguments& arguments);
+base::MarkedText require_query(const Arguments& arguments);
 
 Parameters parameters_of(const Value::Object& members);
 /// From --params or --params-file.

@@ -61,7 +61,7 @@ Result<decltype(RefreshOptions::previous)> previous_files(Call& call,
 
 std::span<const Field> refresh_fields() { return kRefreshFields; }
 
-std::string check_refresh_fields(const Arguments& arguments) {
+base::MarkedText check_refresh_fields(const Arguments& arguments) {
   if (arguments.text({.name = "mode"}) == "refresh") return {};
   for (const Field& field : kRefreshFields) {
     if (arguments.has(field)) return field.reference() + " requires <mode refresh>"_refs;

@@ -17,7 +17,7 @@ namespace braid::ops {
 /// same order. They are read with the options and under the names of those.
 std::span<const Field> refresh_fields();
 /// Empty, or what is wrong with them.
-std::string check_refresh_fields(const Arguments& arguments);
+base::MarkedText check_refresh_fields(const Arguments& arguments);
 
 /// Loads the files and reports their warnings, but does not reply.
 using LoadFiles =

@@ -85,7 +85,7 @@ bool has_mutation(const Arguments& arguments) {
   return arguments.has(kQueryText) || arguments.has(kQueryFile);
 }
 
-std::string check_transaction_fields(const Arguments& arguments) {
+base::MarkedText check_transaction_fields(const Arguments& arguments) {
   if (has_mutation(arguments)) return {};
   for (const Field& field : {kMutationName, kLanguage, kParameters, kParametersFile, kIfCommit}) {
     if (arguments.has(field)) {

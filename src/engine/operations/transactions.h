@@ -48,7 +48,7 @@ void add_mutation_warnings(const Call& call, const std::vector<std::string>& war
 bool has_mutation(const Arguments& arguments);
 
 /// A Operation::check: rejects the fields of a mutation if there is none.
-std::string check_transaction_fields(const Arguments& arguments);
+base::MarkedText check_transaction_fields(const Arguments& arguments);
 /// Completes the row of an operation that calls commit_operation(): adds the graph, the fields of
 /// the write and of a mutation, the permissions, and that check unless the row has its own.
 Operation domain_write(Operation row);

@@ -283,7 +283,7 @@ Result<BoundCommand> bind_row(const ops::Operation& row, apoc::Routine& call,
 }
 
 /// `marked` is a summary or the help of a field, which has no full stop.
-std::string cypher_sentence(std::string_view marked) {
+std::string cypher_sentence(base::MarkedView marked) {
   std::string text = base::spell(marked, spell_in_cypher);
   if (text.empty()) return text;
   if (text.starts_with("Print ")) text.replace(0, text.find(' '), "Return");

@@ -261,7 +261,7 @@ Result<std::vector<RowBlock>> TextReader::next_of_window() {
       block.first.line += place_.line - 1;
       out.push_back(std::move(block));
     }
-    for (LoadWarning warning : read[i].warnings.all()) {
+    for (Warning warning : read[i].warnings.all()) {
       warning.line += place_.line - 1;
       warnings_.add(std::move(warning));
     }
@@ -296,7 +296,7 @@ Result<std::vector<RowBlock>> TextReader::next_of_rest() {
   BRAID_ASSIGN(auto blocks,
                read_blocks(*rest_, text_, limit_, kRestBytes, text_.bad_record != nullptr));
   limit_.before += row_count(blocks);
-  for (const LoadWarning& warning : rest_->warnings().all()) warnings_.add(warning);
+  for (const Warning& warning : rest_->warnings().all()) warnings_.add(warning);
   return blocks;
 }
 

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -14,30 +16,38 @@
 
 namespace braid::load {
 
+/// A LoadWarning inside the loader. published() makes the one that a caller gets.
+struct Warning {
+  std::string kind;
+  base::MarkedText message;
+  std::string file = {};
+  std::uint64_t line = 0;
+  std::string column = {};
+};
+
 class Warnings {
  public:
   bool has(std::string_view kind, std::string_view column) const {
-    return std::any_of(all_.begin(), all_.end(), [&](const LoadWarning& warning) {
+    return std::any_of(all_.begin(), all_.end(), [&](const Warning& warning) {
       return warning.kind == kind && warning.column == column;
     });
   }
   /// Returns false if the column already has a warning of this kind.
-  bool add(LoadWarning warning) {
+  bool add(Warning warning) {
     if (has(warning.kind, warning.column)) return false;
     all_.push_back(std::move(warning));
     return true;
   }
-  const std::vector<LoadWarning>& all() const { return all_; }
+  const std::vector<Warning>& all() const { return all_; }
 
  private:
-  std::vector<LoadWarning> all_;
+  std::vector<Warning> all_;
 };
 
-/// The loader writes messages as marked text. This is the warning as its caller gets it.
-inline LoadWarning published(LoadWarning warning) {
-  if (warning.marked.empty())
-    warning.marked = std::exchange(warning.message, base::plain(warning.message));
-  return warning;
+inline LoadWarning published(Warning warning) {
+  return {std::move(warning.kind),   base::plain(warning.message),
+          std::move(warning.file),   warning.line,
+          std::move(warning.column), base::with_marker(warning.message, base::kMarker)};
 }
 
 }  // namespace braid::load

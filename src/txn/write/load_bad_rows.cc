@@ -57,7 +57,7 @@ Status BadRows::reject(LoadRows& rows, std::size_t ordinal, const Error& error) 
 }
 
 Status BadRows::remove_rejected(LoadRows& rows) {
-  for (const LoadWarning& warning : foreign_keys_.warnings()) BRAID_TRY(warn(warning));
+  for (const load::Warning& warning : foreign_keys_.warnings()) BRAID_TRY(warn(warning));
   if (std::ranges::find(is_rejected_, true) == is_rejected_.end()) return Unit{};
   return rows.remove(std::exchange(is_rejected_, {}));
 }
@@ -112,7 +112,7 @@ void BadRows::report() const {
   }
 }
 
-Status BadRows::warn(const LoadWarning& warning) const {
+Status BadRows::warn(const load::Warning& warning) const {
   if (!options_.warn) return Unit{};
   return call_out("warn", [&]() -> Status {
     options_.warn(load::published(warning));

@@ -14,6 +14,7 @@
 
 #include "braid/graph_types.h"
 #include "formats/input/tabular/bad_node.h"
+#include "formats/input/warnings.h"
 #include "storage/table/change_builder.h"
 #include "storage/table/spill_map.h"
 #include "txn/write/load_foreign_keys.h"
@@ -92,7 +93,7 @@ class BadRows {
   /// Reports the rows that were not skipped, in the order of the input.
   void report() const;
 
-  Status warn(const LoadWarning& warning) const;
+  Status warn(const load::Warning& warning) const;
 
  private:
   Status deliver(BadRow row) const;

@@ -162,8 +162,8 @@ Status ForeignKeys::mark_edges(const LoadRows& rows, const table::Image& image,
   });
 }
 
-std::vector<LoadWarning> ForeignKeys::warnings() const {
-  std::vector<LoadWarning> all;
+std::vector<load::Warning> ForeignKeys::warnings() const {
+  std::vector<load::Warning> all;
   for (const auto& [file, input] : tables_) {
     if (!input.first_dangling) continue;
     all.push_back(dangling_warning(input.options.type, input.dangling_rows, input.name,
@@ -172,8 +172,8 @@ std::vector<LoadWarning> ForeignKeys::warnings() const {
   return all;
 }
 
-LoadWarning dangling_warning(const std::string& type, std::uint64_t rows, const std::string& file,
-                             const DanglingKey& first) {
+load::Warning dangling_warning(const std::string& type, std::uint64_t rows, const std::string& file,
+                               const DanglingKey& first) {
   const std::string edge = type.empty() ? "edge" : type + " edge";
   std::string message =
       rows == 1

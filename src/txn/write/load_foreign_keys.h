@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "braid/input.h"
+#include "formats/input/warnings.h"
 #include "storage/table/change_builder.h"
 #include "storage/table/spill_map.h"
 #include "txn/write/load_rows.h"
@@ -28,8 +29,8 @@ struct DanglingKey {
   std::string value;
 };
 
-LoadWarning dangling_warning(const std::string& type, std::uint64_t rows, const std::string& file,
-                             const DanglingKey& first);
+load::Warning dangling_warning(const std::string& type, std::uint64_t rows, const std::string& file,
+                               const DanglingKey& first);
 
 class ForeignKeys {
  public:
@@ -50,7 +51,7 @@ class ForeignKeys {
   Status mark_edges(const LoadRows& rows, const table::Image& image, table::WriteMode mode,
                     std::vector<bool>& is_left_out);
   /// One for each input with dangling keys.
-  std::vector<LoadWarning> warnings() const;
+  std::vector<load::Warning> warnings() const;
 
  private:
   struct Table {

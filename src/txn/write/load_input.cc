@@ -359,11 +359,11 @@ class SourceReader {
   }
 
   Status warn(const load::Warnings& warnings) {
-    for (const LoadWarning& warning : warnings.all()) BRAID_TRY(warn(warning));
+    for (const load::Warning& warning : warnings.all()) BRAID_TRY(warn(warning));
     return Unit{};
   }
 
-  Status warn(LoadWarning warning) {
+  Status warn(load::Warning warning) {
     if (warning.file.empty()) warning.file = name_;
     if (!target_.options.warn || !reported_[is_in_set_ ? warning.file : ""].add(warning))
       return Unit{};

@@ -75,7 +75,7 @@ void append_decoded(DecodedRows more, DecodedRows& all) {
   std::move(more.bad.begin(), more.bad.end(), std::back_inserter(all.bad));
   std::ranges::move(more.invalid_keys, std::back_inserter(all.invalid_keys));
   std::move(more.bad_nodes.begin(), more.bad_nodes.end(), std::back_inserter(all.bad_nodes));
-  for (const LoadWarning& warning : more.warnings.all()) all.warnings.add(warning);
+  for (const load::Warning& warning : more.warnings.all()) all.warnings.add(warning);
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ Result<bool> PlannedRows::is_first_load(const table::Image& image, TableId table
   return image.never_written(table);
 }
 
-Status PlannedRows::warn(const LoadWarning& warning) {
+Status PlannedRows::warn(const load::Warning& warning) {
   const bool is_new =
       warnings.insert(warning.file + '\n' + warning.column + '\n' + warning.kind).second;
   return is_new ? bad_rows.warn(warning) : Unit{};

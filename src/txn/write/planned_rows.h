@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "formats/input/warnings.h"
 #include "storage/schema/load_declaration.h"
 #include "txn/write/load_bad_rows.h"
 
@@ -73,7 +74,7 @@ struct PlannedRows {
   /// Whether new rows may keep generated ids, which are smaller and faster to write than hashes.
   Result<bool> is_first_load(const table::Image& image, TableId table) const;
   /// Reports it once, however often the step is repeated.
-  Status warn(const LoadWarning& warning);
+  Status warn(const load::Warning& warning);
 };
 
 /// Gives nodes the ids of their `key`, also where they are endpoints.

@@ -49,7 +49,7 @@ TEST(Rows, HaveUniqueNamesAndFollowTheirGroup) {
 }
 
 TEST(Rows, HaveASummary) {
-  for (const Operation& row : all_rows()) EXPECT_NE(row.summary, "") << row.name;
+  for (const Operation& row : all_rows()) EXPECT_FALSE(row.summary.empty()) << row.name;
 }
 
 TEST(Rows, HaveExamplesThatParse) {

@@ -218,7 +218,7 @@ Status run_status(Context& context) {
   return context.reply(status, text);
 }
 
-std::string check_target(const Arguments& arguments) {
+base::MarkedText check_target(const Arguments& arguments) {
   if (arguments.has(kPath) && arguments.has(kConfig)) return "give either CONFIG or --config";
   if (arguments.has(kServer) && !ops::is_server_url(arguments.text(kServer)))
     return "--server must start with http:// or https://";

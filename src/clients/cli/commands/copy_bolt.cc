@@ -34,7 +34,7 @@ struct Copied {
 
 const Command& copy_of_graph() { return *ops::find_operation(ops::all_operations(), {"copy"}); }
 
-std::string check_copy(const Arguments& arguments) {
+base::MarkedText check_copy(const Arguments& arguments) {
   if (arguments.has(kTimeout) && !BoltUrl::has_scheme(ops::graph_of(arguments)))
     return "--timeout requires a bolt:// or neo4j:// source";
   return copy_of_graph().check(arguments);

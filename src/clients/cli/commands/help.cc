@@ -40,7 +40,7 @@ std::vector<std::string> topic_words(const Arguments& arguments) {
   return words;
 }
 
-std::string check_topic(const Arguments& arguments) {
+base::MarkedText check_topic(const Arguments& arguments) {
   return unknown_word(describe_program(all_commands()), topic_words(arguments)).value_or("");
 }
 

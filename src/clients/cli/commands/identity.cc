@@ -125,7 +125,7 @@ Status run_add_token(Context& context) {
   return context.reply(entry, token + '\n');
 }
 
-std::string check_add_key(const Arguments& arguments) {
+base::MarkedText check_add_key(const Arguments& arguments) {
   return arguments.has(kOut) != arguments.has(kPublicKey) ? ""
                                                           : "give either --out or --public-key";
 }

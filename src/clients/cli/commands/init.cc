@@ -45,7 +45,7 @@ constexpr Field kInitObjects{
 constexpr Field kIfNotExists =
     ops::flag_field("if_not_exists", "Succeed if the graph already exists with this schema");
 
-std::string check_init(const Arguments& arguments) {
+base::MarkedText check_init(const Arguments& arguments) {
   const bool infers = arguments.has(kInfer);
   if (arguments.has(kSchema) == (arguments.has(kWithoutSchema) || infers))
     return "specify one of --schema FILE, --schemaless and --infer FILE";

@@ -299,7 +299,7 @@ Status run_mcp(Context& context) {
   return Unit{};
 }
 
-std::string check_mcp(const Arguments& arguments) {
+base::MarkedText check_mcp(const Arguments& arguments) {
   const bool has_files = arguments.has(kPolicy) || arguments.has(kStoredQueries);
   return has_files && ops::is_server_url(ops::graph_of(arguments))
              ? "with a URL, the server's policy and stored queries apply; omit --policy and "

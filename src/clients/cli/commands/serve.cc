@@ -151,7 +151,7 @@ server::RetentionPolicy retention_of(const Arguments& arguments) {
           arguments.text(kBackupTo)};
 }
 
-std::string check_serve(const Arguments& arguments) {
+base::MarkedText check_serve(const Arguments& arguments) {
   if (arguments.has(kCertificate) != arguments.has(kPrivateKey)) {
     return "--tls-cert and --tls-key must be given together";
   }

@@ -43,7 +43,7 @@ struct Request {
   std::map<std::size_t, Version> versions = {};
 };
 
-std::string check_pairs(const Arguments& arguments) {
+base::MarkedText check_pairs(const Arguments& arguments) {
   if (arguments.texts(kOn).size() % 2 != 0) return "--on needs a graph and a statement";
   const std::vector<std::string> words = arguments.texts(kVersions);
   for (std::size_t i = 0; i < words.size(); i += 2) {

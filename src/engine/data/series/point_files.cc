@@ -179,7 +179,7 @@ Status read_source(LoadSource source, tabular::InputOpener& opener, const FileOp
     BRAID_TRY(file.read(*chunk));
   }
   return write::call_out("on_warning", [&]() -> Status {
-    for (LoadWarning warning : warnings.all()) {
+    for (load::Warning warning : warnings.all()) {
       warning.file = name;
       if (options.on_warning) options.on_warning(load::published(std::move(warning)));
     }

@@ -26,7 +26,7 @@ std::string check_commit_or_time(std::string_view value) {
   return "expected a full commit id, or a time such as 2026-12-17T06:00:00Z";
 }
 
-std::string check_not_served(const Arguments& arguments) {
+base::MarkedText check_not_served(const Arguments& arguments) {
   if (!is_server_url(graph_of(arguments))) return {};
   return "this command needs the graph's directory or storage URL, not the URL of a server";
 }
@@ -81,7 +81,7 @@ Status reply_with_findings(Call& call, Value::Object object, const std::string& 
   return call.reply(object, lines + text);
 }
 
-std::string check_restore(const Arguments& arguments) {
+base::MarkedText check_restore(const Arguments& arguments) {
   if (!arguments.has(kWholeCluster)) return {};
   if (!arguments.has(kPoint) && !arguments.has(kNumber) && !arguments.has(kObjects)) return {};
   return "<cluster> restores the newest backups, and cannot be used with <at>, <backup> or "

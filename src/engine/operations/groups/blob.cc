@@ -74,7 +74,7 @@ Status write_output(Call& call, const std::function<Status(const ExportSink&)>& 
   return files->publish();
 }
 
-std::string check_put(const Arguments& arguments) {
+base::MarkedText check_put(const Arguments& arguments) {
   if (arguments.has(kDigestParameter) && !has_mutation(arguments)) {
     return "<digest_param> applies to a graph mutation: add <query> or <query_file>"_refs;
   }

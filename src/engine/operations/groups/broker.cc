@@ -66,7 +66,7 @@ QueryResult message_rows(const std::vector<broker::Message>& messages) {
   return rows;
 }
 
-std::string check_publish(const Arguments& arguments) {
+base::MarkedText check_publish(const Arguments& arguments) {
   if (arguments.has(kToQueue) == arguments.has(kToTopic))
     return "specify either <queue NAME> or <topic NAME>"_refs;
   if (arguments.has(kFromFile) && arguments.text(kBody) == kStandardInput &&

@@ -155,7 +155,7 @@ Status reply_commits(Call& call, const Graph& graph, FeedOptions& next, std::uin
   return Unit{};
 }
 
-std::string check_feed(const Arguments& arguments) {
+base::MarkedText check_feed(const Arguments& arguments) {
   if (!arguments.has(kBaseline) || !omits_vectors(arguments)) return {};
   return "<baseline> is a whole copy of the graph, which cannot omit vectors"_refs;
 }

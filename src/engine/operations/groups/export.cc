@@ -73,7 +73,7 @@ bool needs_directory(const Arguments& arguments) {
   return is_table_format(file_format_of(arguments)) && arguments.texts(kType).size() != 1;
 }
 
-std::string check_output(const Arguments& arguments) {
+base::MarkedText check_output(const Arguments& arguments) {
   for (const std::string_view extension : {".gz", ".zst", ".zip", ".tsv", ".xlsx"}) {
     if (arguments.text(kOutput).ends_with(extension))
       return fmt::format("export does not write {} files; see <format>"_refs, extension);

@@ -36,7 +36,7 @@ Status run_list(Call& call) {
   return call.reply_rows(rows);
 }
 
-std::string check_clear(const Arguments& arguments) {
+base::MarkedText check_clear(const Arguments& arguments) {
   const bool has_domain = arguments.has(kFencedDomain);
   if (arguments.has(kFencedBranch) != has_domain && arguments.has(kFencedScope) == has_domain)
     return {};

@@ -46,7 +46,7 @@ constexpr Field kProofUpTo = [] {
 constexpr Field kSince = positive_field(
     "since", "POSITION", "Print a proof that the history extends the audit head at POSITION");
 
-std::string check_log(const Arguments& arguments) {
+base::MarkedText check_log(const Arguments& arguments) {
   const bool is_of_row = arguments.has(kNode) || arguments.has(kEdge);
   if (is_of_row &&
       (arguments.has(kDomain) || arguments.has(kDrawGraph) || arguments.has(kAllParents))) {

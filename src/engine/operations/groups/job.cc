@@ -187,7 +187,7 @@ Status commit_and_run(
   return reply_outcome(call, outcome);
 }
 
-std::string check_submit(const Arguments& arguments) {
+base::MarkedText check_submit(const Arguments& arguments) {
   return arguments.has(kAlgorithm) || arguments.has(kExternal)
              ? ""
              : "give <algorithm> or <external>"_refs;
@@ -234,7 +234,7 @@ Result<std::vector<job::JobId>> unfinished_built_in_jobs(const Call& call) {
   return ids;
 }
 
-std::string check_run(const Arguments& arguments) {
+base::MarkedText check_run(const Arguments& arguments) {
   return arguments.has(kKey) && !arguments.has(kAnyJob) ? "<idempotency_key> needs a JOB"_refs : "";
 }
 
@@ -311,7 +311,7 @@ Status run_fail(Call& call) {
   return commit_operation(call, job::fail_request(lease_of(arguments), arguments.text(kReason)));
 }
 
-std::string check_publish(const Arguments& arguments) {
+base::MarkedText check_publish(const Arguments& arguments) {
   if (!arguments.has(kData)) return check_transaction_fields(arguments);
   return has_mutation(arguments) ? "give the result with <data> or as a mutation, not both"_refs
                                  : "";
@@ -351,7 +351,7 @@ Status run_publish(Call& call) {
   });
 }
 
-std::string check_stream(const Arguments& arguments) {
+base::MarkedText check_stream(const Arguments& arguments) {
   return arguments.has(kStreamType) || arguments.has(kStreamEdge) ? ""
                                                                   : "give <type> or <edge>"_refs;
 }

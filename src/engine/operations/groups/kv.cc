@@ -56,7 +56,7 @@ Result<std::optional<std::string>> expected_of(Call& call) {
   return std::optional(std::move(bytes));
 }
 
-std::string check_write(const Arguments& arguments) {
+base::MarkedText check_write(const Arguments& arguments) {
   const bool value_reads_input =
       arguments.has(kFromFile) &&
       (arguments.text(kValue) == kStandardInput || arguments.text(kNewValue) == kStandardInput);
@@ -68,7 +68,7 @@ std::string check_write(const Arguments& arguments) {
   return check_transaction_fields(arguments);
 }
 
-std::string check_cas(const Arguments& arguments) {
+base::MarkedText check_cas(const Arguments& arguments) {
   const bool expects_value = arguments.has(kExpect) || arguments.has(kExpectFile);
   if (expects_value == arguments.has(kExpectAbsent)) {
     return "specify one of <expect OLD>, <expect_file FILE> and <expect_absent>"_refs;

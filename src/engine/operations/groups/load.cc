@@ -69,12 +69,12 @@ constexpr Field kBase{
 constexpr Field kRdfGraph{
     .name = "rdf_graph", .placeholder = "IRI", .help = "Load RDF triples into this named graph"};
 
-std::string check_load(const Arguments& arguments) {
+base::MarkedText check_load(const Arguments& arguments) {
   if (arguments.has(kRejects) && arguments.text(kMode) == "overwrite" && !arguments.has(kDryRun)) {
     return "<mode overwrite> with <rejects> would delete the stored versions of the bad rows; add "
            "<dry_run> to collect them, or use <mode replace>"_refs;
   }
-  const std::string problem = check_refresh_fields(arguments);
+  const base::MarkedText problem = check_refresh_fields(arguments);
   return problem.empty() ? check_input_fields(arguments, kData) : problem;
 }
 

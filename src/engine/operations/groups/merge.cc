@@ -173,7 +173,7 @@ Status run_conflicts(Call& call) {
   return reply_result(call, std::move(head), pending.plan);
 }
 
-std::string check_resolve(const Arguments& arguments) {
+base::MarkedText check_resolve(const Arguments& arguments) {
   const bool given[] = {arguments.has(kOurs), arguments.has(kTheirs), arguments.has(kValue)};
   if (std::ranges::count(given, true) == 1) return {};
   return "specify one of <ours>, <theirs> and <value JSON>"_refs;
@@ -276,7 +276,7 @@ Status run_cherry_pick(Call& call) {
       [&](Graph& graph, const MergeOptions& how) { return graph.cherry_pick(commit, how); });
 }
 
-std::string check_revert(const Arguments& arguments) {
+base::MarkedText check_revert(const Arguments& arguments) {
   const bool given[] = {arguments.has(kReverted), arguments.has(kSince), arguments.has(kTo)};
   if (std::ranges::count(given, true) == 1) return {};
   return "specify one of a commit, <actor NAME> with <since REVISION>, and <to REVISION>"_refs;

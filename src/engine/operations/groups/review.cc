@@ -21,7 +21,7 @@ using merge_group::kDeleteBranch;
 using merge_group::kInto;
 using review::Verdict;
 
-constexpr Field number_argument(std::string_view name, std::string_view help) {
+constexpr Field number_argument(std::string_view name, base::MarkedView help) {
   Field field = number_field(name, {}, help).required();
   field.is_positional = true;
   return field;

@@ -45,7 +45,7 @@ constexpr Field kDataFiles{
 constexpr Field kPlanOnly =
     flag_field("schemaless", "Propose only the plan, for a schemaless graph");
 
-std::string check_infer(const Arguments& arguments) {
+base::MarkedText check_infer(const Arguments& arguments) {
   return check_input_fields(arguments, kDataFiles);
 }
 

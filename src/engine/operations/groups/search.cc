@@ -89,7 +89,7 @@ Value::Object json_fields(const Arguments& arguments) {
   return given;
 }
 
-std::string check_options(const Arguments& arguments) {
+base::MarkedText check_options(const Arguments& arguments) {
   const Status checked = check_search(json_fields(arguments), &arguments.operation());
   return checked ? "" : checked.error().message();
 }

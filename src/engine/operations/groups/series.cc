@@ -153,18 +153,18 @@ series::Range range_of(const Arguments& arguments) {
   return range;
 }
 
-std::string check_range(const Arguments& arguments) {
+base::MarkedText check_range(const Arguments& arguments) {
   const series::Range range = range_of(arguments);
   if (range.from > range.to) return "<from> must not be later than <to>"_refs;
   return check_transaction_fields(arguments);
 }
 
-std::string check_append(const Arguments& arguments) {
+base::MarkedText check_append(const Arguments& arguments) {
   if (arguments.has(kValue) == arguments.has(kData))
     return "specify either <value NUMBER> or <data FILE>"_refs;
   if (arguments.has(kSplit) && has_mutation(arguments))
     return "<split> makes several commits, so it cannot be used with a mutation"_refs;
-  const std::string problem = check_input_fields(arguments, kData);
+  const base::MarkedText problem = check_input_fields(arguments, kData);
   return problem.empty() ? check_transaction_fields(arguments) : problem;
 }
 

@@ -33,7 +33,7 @@ std::string check_interval(std::string_view value) {
   return fmt::format(R"("{}" is not a duration such as 500ms, 30s or 2h)", value);
 }
 
-constexpr Field interval(std::string_view name, std::string_view help,
+constexpr Field interval(std::string_view name, base::MarkedView help,
                          std::string_view preset = {}) {
   return duration_field(name, help).with_default(preset).with_check(check_interval);
 }
@@ -156,7 +156,7 @@ Result<work::NewItem> new_item_of(const Arguments& arguments) {
   return item;
 }
 
-std::string check_submit(const Arguments& arguments) {
+base::MarkedText check_submit(const Arguments& arguments) {
   if (!arguments.has(kItems) && !(arguments.has(kQueue) && arguments.has(kPayload))) {
     return "specify <queue> and <payload>, or <items FILE>"_refs;
   }
@@ -259,7 +259,7 @@ Status run_renew(Call& call) {
                                               arguments.text(kTenant)));
 }
 
-std::string check_finish(const Arguments& arguments) {
+base::MarkedText check_finish(const Arguments& arguments) {
   if (!arguments.has(kMerge)) return check_transaction_fields(arguments);
   return has_mutation(arguments) ? "<merge> cannot be combined with a mutation"_refs : "";
 }

@@ -160,9 +160,10 @@ std::optional<load::ValueProblem> read_unnoted_text(const Cell& cell, const Colu
   type.nullable = true;
   load::Warnings doubts;
   if (auto problem = read_cell(cell, column, type, 0, doubts, out)) return problem;
-  for (const LoadWarning& doubt : doubts.all()) {
+  for (const load::Warning& doubt : doubts.all()) {
     if (doubt.kind == "decimal_mark" || doubt.kind == "date_order")
-      return cell_problem("the value is ambiguous", columnar::to_string(type), doubt.message);
+      return cell_problem("the value is ambiguous", columnar::to_string(type),
+                          base::with_marker(doubt.message, base::kMarker));
   }
   // A schemaless graph keeps the zone and all digits.
   if (out.is<DateTime>()) {

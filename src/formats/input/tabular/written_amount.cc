@@ -228,7 +228,7 @@ void check_amount_unit(std::string_view text, std::string_view unit,
   if (usual.empty()) {
     const std::string message = fmt::format("amounts in {} were stored as plain numbers", unit);
     context.warn("unit", [&] { return std::string(message); });
-    const auto is_same = [&](const LoadWarning& warning) {
+    const auto is_same = [&](const load::Warning& warning) {
       return warning.column == context.column && warning.message == message;
     };
     if (std::ranges::any_of(context.warnings.all(), is_same)) return;

@@ -58,7 +58,7 @@ Field key_field() {
                      "does not write again");
 }
 
-Field purpose_field() { return {"purpose", Field::Type::kString, std::string(ops::kPurpose.help)}; }
+Field purpose_field() { return {"purpose", Field::Type::kString, ops::kPurpose.help}; }
 
 Field head_field() {
   return shape::text("if_graph_commit",

@@ -76,7 +76,7 @@ void append_reference(const base::Reference& found, const Vocabulary& words, std
 }
 
 /// Leaves out each clause that no tool can follow, but keeps the cause at the start of a message.
-std::string in_tool_words(std::string_view marked, const Vocabulary& words, bool is_remedy,
+std::string in_tool_words(base::MarkedView marked, const Vocabulary& words, bool is_remedy,
                           std::string_view marker) {
   const std::string text = base::spell(
       marked, [&](const auto& found, std::string& to) { append_reference(found, words, to); },
@@ -109,14 +109,15 @@ shape::Fields reworded_fields(const Vocabulary& words, bool is_released) {
     const ops::Field* const own = words.row == nullptr ? nullptr : words.row->find(field.name);
     field.help = in_tool_words(field.help, words, false, base::kMarker);
     if (own != nullptr && own->is_file() && field.type == Field::Type::kAny) {
-      field.help = replacement_of(kFileHelp, field.name);
+      field.help = std::string(replacement_of(kFileHelp, field.name));
       if (field.help.empty()) field.help = "The contents, as text";
       if (!is_released) field.type = Field::Type::kString;
     } else if (field.name == ops::kYes.name) {
       field.help +=
           ". Omit it at first: if the call needs it, it fails with confirmation_required, changes "
           "nothing and says what is at stake. Set it only if that is intended";
-    } else if (field.name == "lang" && field.help.find("file suffix") != std::string::npos) {
+    } else if (field.name == "lang" &&
+               base::plain(field.help).find("file suffix") != std::string::npos) {
       field.help = "The language of the mutation; detected by default";
     }
   }

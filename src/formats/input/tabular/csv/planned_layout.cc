@@ -107,8 +107,8 @@ void replace_planned_names(const Reading& planned, std::vector<std::string>& nam
   }
 }
 
-LoadWarning skipped_lines_warning(const Sample& sample, std::uint64_t lines,
-                                  const std::string& file) {
+load::Warning skipped_lines_warning(const Sample& sample, std::uint64_t lines,
+                                    const std::string& file) {
   return {"title_rows",
           "skipped the lines above the table of the plan, beginning with '" +
               row_excerpt(first_line_of(sample.text)) + "'; pass <skip_lines "_refs +

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "formats/input/tabular/csv/layout.h"
+#include "formats/input/warnings.h"
 
 namespace braid::tabular::csv {
 
@@ -28,8 +29,8 @@ std::optional<std::size_t> offset_of_line(const Sample& sample, std::uint64_t li
 void adopt_dialect(std::string_view text, const Reading& planned, CsvOptions& options);
 /// Gives the columns of a header the names that replaced it in the earlier file.
 void replace_planned_names(const Reading& planned, std::vector<std::string>& names);
-LoadWarning skipped_lines_warning(const Sample& sample, std::uint64_t lines,
-                                  const std::string& file);
+load::Warning skipped_lines_warning(const Sample& sample, std::uint64_t lines,
+                                    const std::string& file);
 /// For Input::found. The reader of an edge list finds its layout again.
 Reading found_reading(const Layout& layout, bool is_edge_list);
 

@@ -94,7 +94,7 @@ void GraphBuilder::reject(Element& element, std::string message, std::string rem
     element.fault = error(element.place, std::move(message), std::move(remedy), code);
 }
 
-void GraphBuilder::warn(std::string kind, std::string message, std::uint64_t line,
+void GraphBuilder::warn(std::string kind, base::MarkedText message, std::uint64_t line,
                         std::string column) {
   warnings_.add({std::move(kind), std::move(message), input_.name, line, std::move(column)});
 }
@@ -140,7 +140,7 @@ Result<Value> GraphBuilder::parse(Element& element, const std::string& name, std
   Value value;
   load::Warnings doubts;
   const auto problem = read_cell(cell, column, type, element.place.line, doubts, value);
-  for (const LoadWarning& each : doubts.all()) warn(each.kind, each.message, each.line, name);
+  for (const load::Warning& each : doubts.all()) warn(each.kind, each.message, each.line, name);
   if (!problem) return columnar::canonical_document(value);
   if (!element.fault) {
     const Row row{{}, element.place.line, element.place.byte, {}};

@@ -96,7 +96,8 @@ class GraphBuilder {
   /// Makes the element a bad row. The first cause is kept.
   void reject(Element& element, std::string message, std::string remedy,
               ErrorCode code = ErrorCode::parse_error) const;
-  void warn(std::string kind, std::string message, std::uint64_t line = 0, std::string column = {});
+  void warn(std::string kind, base::MarkedText message, std::uint64_t line = 0,
+            std::string column = {});
   /// One warning lists all that is left out.
   void leave_out(std::string_view what, std::uint64_t line);
   bool has_left_out() const { return !left_out_.empty(); }

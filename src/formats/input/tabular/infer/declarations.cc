@@ -391,7 +391,7 @@ class DeclarationWriter {
         other = stored.name;
     }
     if (!other.empty())
-      survey_.proposal.warnings.push_back(same_columns_warning(type.name, other, type.file));
+      survey_.warnings.push_back(same_columns_warning(type.name, other, type.file));
   }
 
   Survey& survey_;

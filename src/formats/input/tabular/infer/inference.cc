@@ -211,7 +211,7 @@ Status decide(Survey& survey, const StoredTypes& stored) {
 }
 
 /// Whether a new plan records the title rows or the delimiter that the warning is about.
-bool is_about_recorded_layout(const Survey& survey, const LoadWarning& warning) {
+bool is_about_recorded_layout(const Survey& survey, const load::Warning& warning) {
   return std::ranges::any_of(survey.types, [&](const TypeSurvey& type) {
     if (type.plan != nullptr || type.tables.empty()) return false;
     const TableSurvey& table = survey.table_of(type);
@@ -224,12 +224,11 @@ bool is_about_recorded_layout(const Survey& survey, const LoadWarning& warning) 
 
 /// The load of a plan is told what these warnings doubt, so it does not repeat them.
 void keep_settled_warnings(Survey& survey) {
-  SchemaProposal& proposal = survey.proposal;
-  std::erase_if(proposal.input_warnings, [&](const LoadWarning& warning) {
+  std::erase_if(survey.input_warnings, [&](const load::Warning& warning) {
     const bool is_settled =
         is_one_of(warning.kind, {"header", "no_header", "skipped_table", "missing_column"}) ||
         is_about_recorded_layout(survey, warning);
-    if (is_settled) proposal.warnings.push_back(warning);
+    if (is_settled) survey.warnings.push_back(warning);
     return is_settled;
   });
 }
@@ -250,15 +249,17 @@ Result<SchemaProposal> run_passes(std::size_t count, const SourceOpener& open,
     Survey survey(revisions, context);
     survey.is_schemaless = options.is_schemaless;
     survey.skips_bad_rows = options.skip_bad_rows;
-    survey.proposal.warnings = revisions.warnings;
+    survey.warnings = revisions.warnings;
     BRAID_TRY(survey_sources(std::move(sources), options, survey));
     context.bad_row = nullptr;
     context.hold = Context().hold;  // a further pass needs the same memory
     BRAID_TRY(decide(survey, context.stored));
     if (std::exchange(revisions.is_pending, false)) continue;
     keep_settled_warnings(survey);
-    for (auto* const list : {&survey.proposal.warnings, &survey.proposal.input_warnings})
-      std::ranges::transform(*list, list->begin(), load::published);
+    for (const load::Warning& each : survey.warnings)
+      survey.proposal.warnings.push_back(load::published(each));
+    for (const load::Warning& each : survey.input_warnings)
+      survey.proposal.input_warnings.push_back(load::published(each));
     return std::move(survey.proposal);
   }
   return Error(ErrorCode::bad_request, "cannot decide how to read the files")

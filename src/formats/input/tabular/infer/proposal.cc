@@ -150,22 +150,21 @@ class ProposalWriter {
   }
 
   void report(const ColumnSurvey& column) {
-    SchemaProposal& proposal = survey_.proposal;
-    for (LoadWarning& warning : column.profile.warnings()) {
+    for (load::Warning& warning : column.profile.warnings()) {
       warning.file = column.file;
       warning.column = column.field.column;
       (is_one_of(warning.kind, {"mixed_values", "doubtful_number", "date_serial"})
-           ? proposal.warnings
-           : proposal.input_warnings)
+           ? survey_.warnings
+           : survey_.input_warnings)
           .push_back(std::move(warning));
     }
     if (!column.profile.may_be_dates() || !columnar::is_integer(column.profile.type().kind) ||
         std::exchange(has_reported_dates_, true))
       return;
-    proposal.warnings.push_back({"time_unit",
-                                 "the integers look like dates written as YYYYMMDD; <time_unit "
-                                 "digits> makes all such columns dates or times"_refs,
-                                 column.file, 0, column.field.column});
+    survey_.warnings.push_back({"time_unit",
+                                "the integers look like dates written as YYYYMMDD; <time_unit "
+                                "digits> makes all such columns dates or times"_refs,
+                                column.file, 0, column.field.column});
   }
 
   Survey& survey_;

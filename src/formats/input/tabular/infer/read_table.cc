@@ -179,7 +179,7 @@ class InputSurveyor {
     table_.endpoint_columns = {spelling_of(header_.from), spelling_of(header_.to)};
     table_.has_row_types = header_.has_row_types();
     table_.is_headerless = header_.is_headerless;
-    for (const LoadWarning& warning : warnings_.all()) {
+    for (const load::Warning& warning : warnings_.all()) {
       if (warning.kind == "index_column" && header_.fields.front().role == ColumnRole::kIgnored)
         table_.index_column = spelling_of(0);
     }

@@ -115,8 +115,8 @@ class SourceSurveyor {
     };
     BRAID_TRY(survey_table(*rows, options_, std::move(names), warnings, after_chunk, survey_));
     table.has_doubtful_header = warnings.has("header", "");
-    for (const LoadWarning& warning : warnings.all()) {
-      LoadWarning& kept = survey_.proposal.input_warnings.emplace_back(warning);
+    for (const load::Warning& warning : warnings.all()) {
+      load::Warning& kept = survey_.input_warnings.emplace_back(warning);
       if (kept.file.empty()) kept.file = table.name;
     }
     return Unit{};
@@ -143,11 +143,10 @@ bool TypeSurvey::is_called(std::string_view text) const {
 
 void Survey::warn(std::string kind, std::string message, const std::string& file,
                   const std::string& column) {
-  const bool is_known = std::ranges::any_of(proposal.warnings, [&](const LoadWarning& known) {
+  const bool is_known = std::ranges::any_of(warnings, [&](const load::Warning& known) {
     return known.message == message && known.file == file && known.column == column;
   });
-  if (!is_known)
-    proposal.warnings.push_back({std::move(kind), std::move(message), file, 0, column});
+  if (!is_known) warnings.push_back({std::move(kind), std::move(message), file, 0, column});
 }
 
 InputOptions& Survey::revise(std::size_t table) {
@@ -181,9 +180,9 @@ Status survey_sources(std::vector<LoadSource> sources, const InferOptions& optio
     }
   }
   if (is_sampled) {
-    survey.proposal.warnings.push_back({"sampled",
-                                        "keys and endpoints were determined from a sample; raise "
-                                        "<memory> to check all values"_refs});
+    survey.warnings.push_back({"sampled",
+                               "keys and endpoints were determined from a sample; raise "
+                               "<memory> to check all values"_refs});
   }
   return Unit{};
 }

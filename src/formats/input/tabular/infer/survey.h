@@ -20,6 +20,7 @@
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/table_set.h"
+#include "formats/input/warnings.h"
 #include "storage/schema/catalog.h"
 
 namespace braid::tabular::infer {
@@ -202,7 +203,7 @@ struct TypeSurvey {
 struct Revisions {
   /// By source and TableInfo::name. Only those of a whole file reach its reader.
   std::map<std::pair<std::size_t, std::string>, InputOptions> options;
-  std::vector<LoadWarning> warnings;
+  std::vector<load::Warning> warnings;
   /// The TypeSurvey::tuples to collect, by the index of the type.
   std::map<std::size_t, std::set<Tuple>> tuples;
   /// The sources must be read again.
@@ -219,6 +220,9 @@ struct Survey {
   bool is_schemaless = false;
   bool skips_bad_rows = false;
   SchemaProposal proposal;
+  /// The proposal gets these two lists when it is complete.
+  std::vector<load::Warning> warnings;
+  std::vector<load::Warning> input_warnings;
   /// That of SchemaProposal::schema. After grow_schema(), only of a typed graph.
   std::optional<schema::Catalog> catalog;
   /// The notes for the plan, by whether the type is of edges and by its name.

@@ -490,7 +490,7 @@ void ColumnProfile::add_list(std::string_view text, const HeaderField& field, st
     first_list_ = {excerpt_of(text), {.column = field.column, .name = field.name}, line};
 }
 
-LoadWarning ColumnProfile::list_warning() const {
+load::Warning ColumnProfile::list_warning() const {
   return {.kind = "mixed_values",
           .message = fmt::format(
               "lists such as \"{}\" were read as text; to convert them, pass {}, and otherwise the "
@@ -502,7 +502,7 @@ LoadWarning ColumnProfile::list_warning() const {
 
 void ColumnProfile::check_spelling(std::string_view text, const HeaderField& field,
                                    const Column& column, std::uint64_t line) {
-  const auto note = [&](LoadWarning& warning, std::string_view other, std::string_view more) {
+  const auto note = [&](load::Warning& warning, std::string_view other, std::string_view more) {
     if (!warning.kind.empty()) return;
     warning = {.kind = "doubtful_number",
                .message = fmt::format(
@@ -582,8 +582,8 @@ std::string ColumnProfile::declaration() const {
   }
 }
 
-std::vector<LoadWarning> ColumnProfile::warnings() const {
-  std::vector<LoadWarning> out;
+std::vector<load::Warning> ColumnProfile::warnings() const {
+  std::vector<load::Warning> out;
   const bool has_serials = doubt_.kind == "date_serial";
   if (has_serials && columnar::is_numeric(type().kind)) out.push_back(doubt_);
   if (lists_ > 0 && lists_ * 2 >= list_samples_ && type() == columnar::PropertyType())
@@ -591,7 +591,7 @@ std::vector<LoadWarning> ColumnProfile::warnings() const {
   if (declared_) return out;
   if (!warnings_.empty() && candidates_ != 0)
     std::ranges::copy(warnings_[candidate::first_of(candidates_)].all(), std::back_inserter(out));
-  const LoadWarning& cause = formatted_values_ > typed_values_ ? formatted_ : outlier_;
+  const load::Warning& cause = formatted_values_ > typed_values_ ? formatted_ : outlier_;
   const std::uint64_t convertible = typed_values_ + formatted_values_;
   if (!cause.kind.empty() && convertible > 0 &&
       (is_stated_ || convertible * 2 >= values_ - placeholders_)) {

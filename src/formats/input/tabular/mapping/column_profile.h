@@ -42,7 +42,7 @@ class ColumnProfile {
   /// How many of the cells are not null when read as type().
   std::uint64_t value_count() const;
   /// What is ambiguous about type().
-  std::vector<LoadWarning> warnings() const;
+  std::vector<load::Warning> warnings() const;
   /// The unquoted words that mean a missing value: `\N`, and NULL, NA and the like unless the
   /// column is text. Sorted.
   std::vector<std::string> null_words() const;
@@ -67,7 +67,7 @@ class ColumnProfile {
                    std::uint64_t line);
   void add_text(std::string_view text, const HeaderField& field, std::uint64_t line);
   void add_list(std::string_view text, const HeaderField& field, std::uint64_t line);
-  LoadWarning list_warning() const;
+  load::Warning list_warning() const;
   void add_date_number(const Cell& cell, const Column& column);
   void check_spelling(std::string_view text, const HeaderField& field, const Column& column,
                       std::uint64_t line);
@@ -89,7 +89,7 @@ class ColumnProfile {
   std::uint64_t placeholders_ = 0;
   /// Values such as $9.50 and 1/31/26, which are not inferred as numbers or dates, and the first.
   std::uint64_t formatted_values_ = 0;
-  LoadWarning formatted_;
+  load::Warning formatted_;
   /// How many of the first texts are lists of Python or JSON, and an example.
   std::uint64_t list_samples_ = 0;
   std::uint64_t lists_ = 0;
@@ -105,11 +105,11 @@ class ColumnProfile {
   bool has_digit_times_ = false;
   /// Values that look like numbers or dates, and the first value that made the column text.
   std::uint64_t typed_values_ = 0;
-  LoadWarning outlier_;
+  load::Warning outlier_;
   /// A value that may not be meant as a number.
-  LoadWarning doubt_;
+  load::Warning doubt_;
   /// A value such as 1.10, and whether there is one such as 1.9.
-  LoadWarning padded_fraction_;
+  load::Warning padded_fraction_;
   bool has_short_fraction_ = false;
   /// For each candidate.
   std::vector<load::Warnings> warnings_;

@@ -220,7 +220,7 @@ Status check_stated_type(const schema::NamedDeclaration* plan, const schema::Rec
                   retype_hint(field.column, own.name + "_value", suffix)));
 }
 
-LoadWarning date_serial_warning(const Cell& cell, const HeaderField& field, std::uint64_t line) {
+load::Warning date_serial_warning(const Cell& cell, const HeaderField& field, std::uint64_t line) {
   std::string buffer;
   const std::string_view text = cell_text(cell, buffer);
   const std::string_view days = text.substr(0, text.find('.'));

@@ -11,6 +11,7 @@
 
 #include "formats/input/tabular/mapping/header.h"
 #include "formats/input/value_reader.h"
+#include "formats/input/warnings.h"
 #include "storage/schema/load_declaration.h"
 
 namespace braid::tabular {
@@ -38,7 +39,7 @@ Status check_stated_type(const schema::NamedDeclaration* plan, const schema::Rec
 
 /// A spreadsheet shows a date that has lost its format as the days since 1900. Empty for any other
 /// value, or if the column is not named like a date.
-LoadWarning date_serial_warning(const Cell& cell, const HeaderField& field, std::uint64_t line);
+load::Warning date_serial_warning(const Cell& cell, const HeaderField& field, std::uint64_t line);
 
 /// Whether inference may add properties to the type.
 bool is_inferred(const schema::NamedList& plan, bool is_edge, const std::string& type);

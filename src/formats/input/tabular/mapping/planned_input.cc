@@ -524,8 +524,8 @@ bool may_be_parts(std::string_view type, std::string_view other) {
   return type != other && is_same_type_name(rest_of(type), rest_of(other));
 }
 
-LoadWarning same_columns_warning(const std::string& type, const std::string& other,
-                                 const std::string& file) {
+load::Warning same_columns_warning(const std::string& type, const std::string& other,
+                                   const std::string& file) {
   return {
       "same_columns",
       fmt::format(

@@ -12,6 +12,7 @@
 
 #include "braid/load_types.h"
 #include "formats/input/tabular/open_input.h"
+#include "formats/input/warnings.h"
 #include "storage/schema/load_declaration.h"
 
 namespace braid::tabular {
@@ -63,8 +64,8 @@ std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& 
 bool may_be_parts(std::string_view type, std::string_view other);
 bool has_columns_of(const schema::NamedDeclaration& plan, const std::vector<std::string>& columns,
                     bool may_have_more = false);
-LoadWarning same_columns_warning(const std::string& type, const std::string& other,
-                                 const std::string& file);
+load::Warning same_columns_warning(const std::string& type, const std::string& other,
+                                   const std::string& file);
 
 /// The keys in a list that is written as text, without blanks, brackets and quotes.
 std::vector<std::string_view> split_keys(std::string_view text, char separator);

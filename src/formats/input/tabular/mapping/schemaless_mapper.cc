@@ -255,7 +255,7 @@ class SchemalessMapper final : public InputMapper {
       if (profiles[i].is_blank()) continue;
       table_.types[i] = profiles[i].type();
       if (schema::find_clause(plan_, "column", header.fields[i].name) != nullptr) continue;
-      for (LoadWarning& warning : profiles[i].warnings()) {
+      for (load::Warning& warning : profiles[i].warnings()) {
         warning.column = header.fields[i].column;
         warnings.add(std::move(warning));
       }

@@ -9,6 +9,7 @@
 
 #include "formats/input/tabular/open_input.h"
 #include "formats/input/tabular/sqlite/database.h"
+#include "formats/input/warnings.h"
 
 namespace braid::tabular::sqlite {
 
@@ -23,7 +24,7 @@ struct DeclaredTable {
   /// The columns whose values are in the file.
   std::vector<DeclaredColumn> columns = {};
   /// The warnings about columns and keys that were left out.
-  std::vector<LoadWarning> omissions = {};
+  std::vector<load::Warning> omissions = {};
 };
 
 /// The ordinary tables, in the order of their creation. Warns of the others, unless

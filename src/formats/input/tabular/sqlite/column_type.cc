@@ -107,7 +107,7 @@ Column ColumnType::settle(load::Warnings& warnings) {
   if (stored_.is_empty()) {
     if (declared_kind_) column.type = optional_type(*declared_kind_);
   } else if (is_time_kind(kind)) {
-    for (const LoadWarning& warning : decoding_warnings_.all()) warnings.add(warning);
+    for (const load::Warning& warning : decoding_warnings_.all()) warnings.add(warning);
     column.restore = [kind, options = options_](const Value& value) {
       load::Warnings reported;
       return value.is<std::string>() ? stored_time(value, *kind, {options, reported, {}, 0})

@@ -141,7 +141,7 @@ class DatabaseTables final : public TableSet {
 
   Result<std::unique_ptr<TableSource>> open(std::size_t index) override {
     const DeclaredTable& table = tables_[index];
-    for (const LoadWarning& omission : table.omissions) warnings_.add(omission);
+    for (const load::Warning& omission : table.omissions) warnings_.add(omission);
     std::vector<ColumnType> types;
     for (const DeclaredColumn& column : table.columns)
       types.emplace_back(column, input_.options.values);
