@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/assert.h"
 #include "braid/refresh.h"
 #include "engine/operations/call.h"
 #include "engine/operations/groups/merge.h"

@@ -15,6 +15,7 @@
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_ids.h"
 #include "formats/input/tabular/row_mapper.h"
+#include "formats/input/tabular/written_number.h"
 #include "formats/input/written_time.h"
 
 namespace braid::tabular::infer {
