@@ -32,7 +32,7 @@ TOUR = SOURCE / "docs/user/start/tutorial.md"
 RECIPES = SOURCE / "docs/user/data/recipes.md"
 SKILL = SOURCE / "skills/braid/SKILL.md"
 MANUAL = [README, *sorted((SOURCE / "docs/user").rglob("*.md")), *sorted(PAGES.glob("*.md")),
-          *sorted((SOURCE / "docs/inputs").glob("*.md"))]
+          *sorted((SOURCE / "docs/inputs").glob("*.md")), SOURCE / "docs/optimizer.md"]
 if chosen := os.environ.get("BRAID_PAGES", "").split():
     MANUAL = [page for page in MANUAL if page.name in chosen]
 NEED_DUCKDB = ("exporting.md", "kuzu.md", "sql.md")

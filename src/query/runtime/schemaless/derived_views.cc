@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/runtime/schemaless/derived_views.h"
 
+#include <set>
+
 #include "base/util/coding.h"
 #include "query/runtime/integer_id_index.h"
 #include "query/runtime/negative_rows.h"
