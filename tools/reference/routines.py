@@ -3,11 +3,13 @@
 
 import collections
 import json
+import re
 
 from reference.fields import Field, Fields, Json, Tables
 from reference.markdown import Page, code, fenced, link, sentence, table
 from reference.product import Product
 
+_LINE_WIDTH = 100
 _MODES = {"READ": "It only reads.", "WRITE": "It may write.", "SCHEMA": "It may change the schema."}
 
 
@@ -16,15 +18,24 @@ def _show(product: Product, kind: str) -> list[Json]:
     return sorted(map(json.loads, lines.splitlines()), key=lambda row: str(row["name"]).lower())
 
 
-def _fields(described: list[Json] | None) -> Fields:
-    """Empty if they add nothing to the signature."""
+def _fields(described: list[Json]) -> Fields:
+    """Those about which there is more to say than the signature does."""
     def description(each: Json) -> str:
         default = f"The default is {code(each['default'])}." if "default" in each else ""
         return f"{sentence(each['description'])} {default}".strip()
 
-    fields = tuple(Field(each["name"], code(each["type"]), description(each))
-                   for each in described or ())
-    return fields if any(field.description for field in fields) else ()
+    return tuple(Field(each["name"], code(each["type"]), text)
+                 for each in described if (text := description(each)))
+
+
+def _wrapped(signature: str) -> str:
+    """Breaks lines between the fields."""
+    lines = [""]
+    for part in re.split(r"(?<=,) |(?<=\)) ", signature):
+        if lines[-1] and len(lines[-1]) + len(part) >= _LINE_WIDTH:
+            lines.append("   ")
+        lines[-1] += f" {part}"
+    return "\n".join(lines).strip()
 
 
 def _index(groups: dict[str, list[Json]]) -> str:
@@ -53,7 +64,7 @@ def _write(page: Page, groups: dict[str, list[Json]]) -> str:
             if routine["isDeprecated"]:
                 successor = routine["deprecatedBy"]
                 notes += ["It is deprecated.", f"Use {code(successor)}." if successor else ""]
-            page.add(" ".join(filter(None, notes)), fenced("text", routine["signature"] or ""))
+            page.add(" ".join(filter(None, notes)), fenced("text", _wrapped(routine["signature"])))
             arguments.write(page, name, _fields(routine["argumentDescription"]))
             if isinstance(returned, list):
                 columns.write(page, name, _fields(returned))
