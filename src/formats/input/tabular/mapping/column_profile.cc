@@ -2,19 +2,17 @@
 #include "formats/input/tabular/mapping/column_profile.h"
 
 #include <algorithm>
-#include <bit>
-#include <cmath>
 #include <string_view>
 
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
-#include "base/value/json_text.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/type_candidates.h"
 #include "formats/input/tabular/python_literal.h"
 #include "formats/input/tabular/written_amount.h"
 #include "formats/input/tabular/written_number.h"
@@ -23,156 +21,6 @@
 namespace braid::tabular {
 namespace candidate {
 namespace {
-
-using columnar::ScalarKind;
-using Set = std::uint32_t;
-
-// In the order of preference: these kinds, lists of them, a document in text, String, any Json.
-constexpr ScalarKind kKinds[] = {ScalarKind::boolean, ScalarKind::i64,   ScalarKind::u64,
-                                 ScalarKind::f64,     ScalarKind::date,  ScalarKind::date_time,
-                                 ScalarKind::blob,    ScalarKind::string};
-constexpr unsigned kListShift = 8;
-constexpr unsigned kCount = 19;
-constexpr Set kBool = 1U << 0U;
-constexpr Set kSigned = 1U << 1U;
-constexpr Set kUnsigned = 1U << 2U;
-constexpr Set kFloat = 1U << 3U;
-constexpr Set kDate = 1U << 4U;
-constexpr Set kDateTime = 1U << 5U;
-constexpr Set kBlob = 1U << 6U;
-constexpr Set kStringList = 1U << 15U;
-constexpr Set kDocument = 1U << 16U;
-constexpr Set kString = 1U << 17U;
-constexpr Set kJson = 1U << 18U;
-constexpr Set kScalars = kBlob - 1;
-
-columnar::PropertyType type_at(unsigned index) {
-  columnar::PropertyType type;
-  if (index < 2 * kListShift) {
-    type.kind = kKinds[index % kListShift];
-    if (index >= kListShift) type.shape = columnar::Shape::list;
-  } else if ((1U << index) != kString) {
-    type.kind = ScalarKind::json;
-  }
-  return type;
-}
-
-unsigned first_of(Set set) { return static_cast<unsigned>(std::countr_zero(set)); }
-
-Set lists_of(Set elements) {
-  return ((elements & kScalars) << kListShift) | ((elements & kString) != 0 ? kStringList : 0);
-}
-
-Set of_integer(std::string_view text) {
-  constexpr std::size_t kExactDigitsMax = 15;
-  return kSigned | (text.front() == '-' ? 0 : kUnsigned) |
-         (text.size() <= kExactDigitsMax ? kFloat : 0);
-}
-
-/// A date has a year of four digits, and is more than a number.
-Set of_time(std::string_view text) {
-  if (text.size() < 8 || text.size() > 64) return 0;
-  std::size_t run = 0;
-  std::size_t runs = 0;
-  bool has_year = false;
-  for (std::size_t i = 0; i <= text.size(); ++i) {
-    if (i < text.size() && base::is_digit(text[i])) {
-      if (run++ == 0) ++runs;
-      continue;
-    }
-    has_year = has_year || run == 4;
-    run = 0;
-  }
-  if (!has_year || runs < 2 || text.find_first_of("-/. ") == std::string_view::npos ||
-      plain_number(text, '.'))
-    return 0;
-  return text.find(':') == std::string_view::npos ? kDate | kDateTime : kDateTime;
-}
-
-/// In a format that has types, only ISO 8601 makes a string a date.
-Set of_string(std::string_view text) {
-  const bool is_iso = text.size() >= 10 && text[4] == '-' && text[7] == '-';
-  return kString | (is_iso ? of_time(text) : 0);
-}
-
-Set of_token(const columnar::JsonCursor& cursor, const columnar::JsonToken& token) {
-  using Kind = columnar::JsonToken::Kind;
-  if (token.kind == Kind::boolean) return kBool;
-  if (token.kind == Kind::string) return of_string(cursor.plain_string(token));
-  if (token.kind != Kind::number) return 0;
-  return token.fractional ? kFloat : of_integer(cursor.raw(token));
-}
-
-Set of_json(std::string_view text) {
-  columnar::JsonCursor cursor(text);
-  columnar::JsonToken token;
-  if (!cursor.value_or_non_finite(token)) return 0;
-  if (token.kind == columnar::JsonToken::Kind::object) return kDocument;
-  if (token.kind != columnar::JsonToken::Kind::array) return of_token(cursor, token);
-  Set elements = kScalars | kString;
-  for (bool first = true; elements != 0; first = false) {
-    const auto step = cursor.element(first);
-    if (step == columnar::JsonCursor::Step::end) break;
-    if (step == columnar::JsonCursor::Step::fault || !cursor.value_or_non_finite(token)) return 0;
-    elements &= of_token(cursor, token);
-  }
-  return lists_of(elements) | kDocument;
-}
-
-Set of_text(std::string_view text) {
-  if (is_plain_integer(text)) return of_integer(text);
-  if (text.starts_with('{') || (text.starts_with('[') && text.ends_with(']'))) return of_json(text);
-  if (base::is_one_of(text, {"true", "false"})) return kBool;
-  if (!looks_like_number(text)) return of_time(text);
-  return kFloat | (text.find('.') == std::string_view::npos ? kSigned : 0);
-}
-
-Set of_value(const Value& value) {
-  if (value.is<bool>()) return kBool;
-  if (value.is<float>() || value.is<double>()) return kFloat;
-  if (value.is<Date>()) return kDate | kDateTime;
-  if (value.is<DateTime>()) return kDateTime;
-  if (value.is<Blob>()) return kBlob;
-  if (value.is<Value::Vector>()) return lists_of(kFloat);
-  if (value.is<Value::Object>()) return kDocument;
-  if (const auto* text = value.as<std::string>()) return of_string(*text);
-  const auto* list = value.as<Value::List>();
-  if (list == nullptr) return value.is_null() ? 0 : kSigned | kUnsigned | kFloat;
-  Set elements = kScalars | kString;
-  for (const Value& element : *list) elements &= of_value(element);
-  return lists_of(elements) | kDocument;
-}
-
-/// The types that are known to take this value of a frame without a warning.
-Set of_exact_number(const Value& value) {
-  constexpr std::int64_t kExactMax = std::int64_t{1} << 53U;
-  if (const auto* const real = value.as<double>())
-    return kFloat | (std::isfinite(*real) ? kJson : 0);
-  const auto* const integer = value.as<std::int64_t>();
-  if (integer == nullptr) return 0;
-  const bool is_exact = *integer > -kExactMax && *integer < kExactMax;
-  return kSigned | kJson | (*integer >= 0 ? kUnsigned : 0) | (is_exact ? kFloat : 0);
-}
-
-Set of_header(const HeaderField& field) {
-  Set set = kString;
-  if (is_one_of(field.declared, {"int", "long", "short", "byte"})) set |= kSigned | kFloat;
-  if (is_one_of(field.declared, {"float", "double"})) set |= kFloat;
-  if (field.declared == "boolean") set |= kBool;
-  if (field.declared == "date") set |= kDate;
-  if (field.declared.ends_with("datetime")) set |= kDateTime;
-  if (!field.is_list) return set;
-  // Only a document holds a list with a null.
-  const bool may_be_document = field.is_requested && field.declared != "point";
-  return lists_of(set) | kString | (may_be_document ? kDocument : 0);
-}
-
-Set of_cell(const Cell& cell) {
-  if (cell.kind == Cell::Kind::kValue) return of_value(cell.value) | kJson;
-  if (cell.kind == Cell::Kind::kString) return of_string(cell.text) | kJson;
-  if (cell.kind == Cell::Kind::kJson) return of_json(cell.text) | kJson;
-  return of_text(base::trim_blanks(cell.text)) | kString;
-}
 
 /// For a cell that looks like a float.
 bool may_be_integer(const Cell& cell, const HeaderField& field, const Column& column, Set shown) {
@@ -347,6 +195,19 @@ bool ColumnProfile::keep_required(const Cell& cell, const Column& column, Candid
   return true;
 }
 
+void ColumnProfile::add_blank(const Cell& cell) {
+  if (cell.kind != Cell::Kind::kJson) ++blanks_;
+  if (cell.kind == Cell::Kind::kText && !missing_words_.contains(cell.text) &&
+      is_missing_word(cell.text))
+    missing_words_.emplace(cell.text);
+}
+
+bool ColumnProfile::changes_nothing(const Cell& cell, const HeaderField& field) const {
+  return cell.kind == Cell::Kind::kValue && field.declared.empty() && required_ == 0 &&
+         (!declared_ || declared_->shape == columnar::Shape::scalar) && candidates_ != 0 &&
+         (candidates_ & ~candidate::of_exact_number(cell.value)) == 0;
+}
+
 void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column& column,
                         std::uint64_t line) {
   const bool is_text = cell.kind == Cell::Kind::kText || cell.kind == Cell::Kind::kQuoted;
@@ -354,16 +215,10 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
                           is_plain_integer(cell.text);
   if (!is_integer && ((is_text && candidate::is_blank_or_missing(cell.text)) ||
                       (cell.kind == Cell::Kind::kJson && cell.text == "NaN"))) {
-    if (is_text) ++blanks_;
-    if (cell.kind == Cell::Kind::kText && !missing_words_.contains(cell.text) &&
-        is_missing_word(cell.text))
-      missing_words_.emplace(cell.text);
+    add_blank(cell);
     return;
   }
-  ++values_;
-  if (cell.kind == Cell::Kind::kValue && values_ > 1 && field.declared.empty() && required_ == 0 &&
-      (!declared_ || declared_->shape == columnar::Shape::scalar) &&
-      (candidates_ & ~candidate::of_exact_number(cell.value)) == 0 && candidates_ != 0) {
+  if (++values_ > 1 && changes_nothing(cell, field)) {
     ++typed_values_;
     return;
   }

@@ -59,6 +59,10 @@ class ColumnProfile {
   void require_type(const HeaderField& field);
   /// Undoes what a cell has ruled out if no requested type holds it. The load will refuse it.
   bool keep_required(const Cell& cell, const Column& column, Candidates before);
+  /// Requires: the cell is text or JSON.
+  void add_blank(const Cell& cell);
+  /// Whether the cell is a number of a frame that all candidates take.
+  bool changes_nothing(const Cell& cell, const HeaderField& field) const;
   bool means_null(std::string_view word) const;
   /// Removes the candidates of `unproven` that do not accept the cell.
   void try_candidates(Candidates unproven, const Cell& cell, const Column& column,
