@@ -366,6 +366,11 @@ class FramesTest(LoadCase):
         halves = pa.array([b"\xc3", b"\xa9"]).view(pa.string())
         self.fails(braid.ParseError, self.stored, pa.table({"v": halves}))
 
+    def test_the_memory_limit_may_be_a_number_of_bytes(self):
+        with braid.connect() as graph:
+            self.assertEqual(graph.load([{"v": 1}], "A", memory=64 << 20).nodes_inserted, 1)
+            self.fails(braid.InvalidError, graph.load, [{"v": 2}], "A", memory=63 << 20)
+
     def test_a_large_row_gets_more_memory_than_its_frame_suggests(self):
         with mock.patch("braid._loading._SMALL_LOAD_ROWS", 0):
             row, = self.stored(pd.DataFrame({"v": ["x" * (19 << 20)]}))
