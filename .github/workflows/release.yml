@@ -30,7 +30,7 @@ jobs:
           apt-get update
           # The archive has the sources of current versions only.
           apt-get upgrade -y
-          apt-get install -y --no-install-recommends cyclonedds-dev dpkg-dev file patchelf
+          apt-get install -y --no-install-recommends cyclonedds-dev dpkg-dev file mkdocs-material patchelf
           tools/setup --run
       - uses: mamba-org/setup-micromamba@v2
         with:
