@@ -126,10 +126,15 @@ void add_blob_routes(Routes& routes) {
   using shape::Fields, shape::branch, shape::choice, shape::integer, shape::join, shape::object,
       shape::required, shape::snapshot, shape::text;
   const Fields selector{choice("entity", {"node", "edge"}, "node by default"),
-                        required(text("type")), required(text("id")), required(text("property"))};
-  const Fields described{required(object("selector", selector)), required(text("branch")),
-                         required(choice("kind", {"managed", "null"})), integer("size"),
-                         text("etag")};
+                        required(text("type", "The type of the row")),
+                        required(text("id", "The id of the row")),
+                        required(text("property", "The Blob property"))};
+  const Fields described{
+      required(object("selector", selector, "The row and the property that the request named")),
+      required(text("branch", "The branch of the request")),
+      required(choice("kind", {"managed", "null"}, "managed if the property has a value")),
+      integer("size", "The size of the value in bytes"),
+      text("etag", "The entity tag: the SHA-256 of the value, in quotes")};
   routes.push_back({.name = "blobs_get",
                     .method = "GET",
                     .path = "/graphs/{graph}/blob",

@@ -145,11 +145,13 @@ void add_merge_routes(Routes& routes) {
       vectors_field(),
       extended_json_field()};
   const Fields merged{
-      required(choice("outcome", {"already_up_to_date", "fast_forward", "merged"})),
-      nullable(text("source_commit_id")),
-      flag("dry_run"),
-      flag("branch_deleted"),
-      object("branch_delete_error_details"),
+      required(choice("outcome", {"already_up_to_date", "fast_forward", "merged"},
+                      "How the target takes the changes of the source")),
+      nullable(text("source_commit_id", "The commit of the source; null if it has none")),
+      flag("dry_run", "Present and true in a dry run"),
+      flag("branch_deleted", "Whether the source was deleted"),
+      object("branch_delete_error_details", {},
+             "With Omnigraph-Http-Api: why the source was not deleted"),
       list(object("merge_conflicts", {}, "The conflicts that were resolved")),
       list(object("changes", {}, "The totals by type")),
       list(object("combined", {}, "The properties that a merge rule combined")),
@@ -169,16 +171,20 @@ void add_merge_routes(Routes& routes) {
                     .has_extended_json = true,
                     .operation = "branch merge",
                     .handle = handle_merge});
-  routes.push_back({.name = "branches_merge_base",
-                    .method = "GET",
-                    .path = "/graphs/{graph}/branches/merge-base",
-                    .summary = "Find the newest common ancestor of two revisions",
-                    .request = sides,
-                    .response = join(sides, {nullable(text("source_commit_id")),
-                                             nullable(text("target_commit_id")),
-                                             nullable(object("merge_base", commit_shape()))}),
-                    .operation = "branch merge-base",
-                    .handle = handle_merge_base});
+  routes.push_back(
+      {.name = "branches_merge_base",
+       .method = "GET",
+       .path = "/graphs/{graph}/branches/merge-base",
+       .summary = "Find the newest common ancestor of two revisions",
+       .request = sides,
+       .response = join(
+           sides,
+           {nullable(text("source_commit_id", "The commit of the source; null if it has none")),
+            nullable(text("target_commit_id", "The commit of the target; null if it has none")),
+            nullable(object("merge_base", commit_shape(),
+                            "The common ancestor; null if there is none"))}),
+       .operation = "branch merge-base",
+       .handle = handle_merge_base});
 }
 
 }  // namespace
@@ -186,29 +192,43 @@ void add_merge_routes(Routes& routes) {
 void add_branch_routes(Routes& routes) {
   using shape::Fields, shape::flag, shape::integer, shape::join, shape::list, shape::nullable,
       shape::object, shape::required, shape::text;
-  const Fields detail{required(text("name")), required(nullable(text("head"))),
-                      required(integer("version")),
-                      required(integer("updated_at", "Microseconds since 1970"))};
-  routes.push_back({.name = "branches_list",
-                    .method = "GET",
-                    .path = "/graphs/{graph}/branches",
-                    .summary = "List the branches",
-                    .request = {flag("detailed", "Also return each branch's head")},
-                    .response = {required(list(text("branches"))), list(object("details", detail))},
-                    .operation = "branch list",
-                    .handle = handle_branches});
-  const Fields done{text("uri"), required(text("name")), text("actor_id"),
-                    object("receipt", {text("key"), flag("replayed"), integer("key_valid_until_ms"),
-                                       integer("version"), integer("position")})};
+  const Fields detail{
+      required(text("name", "The name of the branch")),
+      required(nullable(text("head", "The id of its newest commit; null if it has none"))),
+      required(integer("version", "The version of the branch")),
+      required(integer("updated_at", "Microseconds since 1970"))};
+  routes.push_back(
+      {.name = "branches_list",
+       .method = "GET",
+       .path = "/graphs/{graph}/branches",
+       .summary = "List the branches",
+       .request = {flag("detailed", "Also return each branch's head")},
+       .response = {required(list(text("branches", "The names of the branches"))),
+                    list(object("details", detail, "With `detailed`: the head of each branch"))},
+       .operation = "branch list",
+       .handle = handle_branches});
+  const Fields done{
+      text("uri", "The path of the graph on the server"),
+      required(text("name", "The name of the branch")),
+      text("actor_id", "The actor of the request"),
+      object("receipt",
+             {text("key", "The idempotency key"),
+              flag("replayed", "Whether an earlier request with this key made the change"),
+              key_validity_field(), integer("version", "The version of the branch"),
+              integer("position", "The position of the write in the log")},
+             "What the write did, and its idempotency key")};
   routes.push_back(
       {.name = "branches_create",
        .method = "POST",
        .path = "/graphs/{graph}/branches",
        .summary = "Create a branch",
        .body = Route::Body::kJson,
-       .request = {required(text("name")), text("from", "A branch, tag or commit; main by default"),
+       .request = {required(text("name", "The new branch's name")),
+                   text("from", "A branch, tag or commit; main by default"),
                    text("from_commit", "In place of from")},
-       .response = join(done, {text("from"), nullable(text("from_commit_id"))}),
+       .response = join(done, {text("from", "The revision at which the branch starts"),
+                               nullable(text("from_commit_id",
+                                             "The commit of that revision; null if it has none"))}),
        .operation = "branch create",
        .handle = handle_create_branch});
   add_merge_routes(routes);
@@ -225,7 +245,7 @@ void add_branch_routes(Routes& routes) {
   deletion.name = "branches_delete_by_query";
   deletion.path = "/graphs/{graph}/branches";
   deletion.summary = "Delete the branch that the query string names";
-  deletion.request = {required(text("name"))};
+  deletion.request = {required(text("name", "The name of the branch"))};
   routes.push_back(std::move(deletion));
 }
 

@@ -218,19 +218,31 @@ Value shown_change(Call& call, RowDiff row, const schema::Schema& types) {
 
 shape::Fields changes_shape() {
   using shape::Fields, shape::choice, shape::list, shape::object, shape::required, shape::text;
-  const Fields image{required(object("properties")), list(text("labels")),
-                     object("endpoints", {required(text("from")), required(text("to")),
-                                          text("from_type"), text("to_type")})};
-  const Fields change{required(choice("kind", {"node", "edge"})),
-                      required(object("type", {required(text("id")), required(text("name"))})),
-                      required(text("id")),
-                      required(choice("op", {"insert", "update", "delete"})),
-                      object("before", image),
-                      object("after", image),
-                      list(text("changed")),
-                      list(text("changed_before", "Their earlier names, if one was renamed")),
-                      omitted_vectors_field()};
-  return {required(list(object("changes", change))), list(object("schema_changes"))};
+  const Fields image{
+      required(object("properties", {}, "The values of the properties, by name")),
+      list(text("labels", "The labels of a schemaless node")),
+      object("endpoints",
+             {required(text("from", "The id of the source node")),
+              required(text("to", "The id of the target node")),
+              text("from_type", "The source's type, if the edge type allows several pairs"),
+              text("to_type", "The target's type, if the edge type allows several pairs")},
+             "The nodes of an edge")};
+  const Fields change{
+      required(choice("kind", {"node", "edge"}, "Whether the row is a node or an edge")),
+      required(object("type",
+                      {required(text("id", "The id of the type; in a schemaless graph, its name")),
+                       required(text("name", "The name of the type"))},
+                      "The type of the row")),
+      required(text("id", "The id of the row")),
+      required(choice("op", {"insert", "update", "delete"}, "What happened to the row")),
+      object("before", image, "The row before the change; absent for an insert"),
+      object("after", image, "The row after the change; absent for a delete"),
+      list(text("changed", "The properties of an updated row that differ")),
+      list(text("changed_before", "Their earlier names, if one was renamed")),
+      omitted_vectors_field()};
+  return {required(list(object("changes", change, "The changed rows"))),
+          list(object("schema_changes", {},
+                      "The changes to the schema, if any; only on the first page"))};
 }
 
 Value schema_change_list(const Diff& diff) {
@@ -280,10 +292,15 @@ Result<bool> add_changes(Value::Object& body, Call& call, engine::DiffCursor& cu
 
 shape::Field cause_shape() {
   using shape::integer, shape::object, shape::required, shape::text;
-  return required(object(
-      "cause", {required(text("graph_commit_id")), required(text("authored_branch")),
-                required(integer("authored_at", "Microseconds since 1970")), text("actor_id"),
-                text("parent_commit_id"), text("merged_parent_commit_id")}));
+  return required(
+      object("cause",
+             {required(text("graph_commit_id", "The id of the commit")),
+              required(text("authored_branch", "The branch on which the commit was made")),
+              required(integer("authored_at", "Microseconds since 1970")),
+              text("actor_id", "The actor that made the commit"),
+              text("parent_commit_id", "The first parent; absent if there is none"),
+              text("merged_parent_commit_id", "The second parent, which a merge has")},
+             "The commit that made the changes"));
 }
 
 Value cause_value(const CommitInfo& commit) {

@@ -227,9 +227,13 @@ Status check_finish(Graph& graph, const DomainRequest& request) {
 
 shape::Field domain_results_field() {
   using shape::integer, shape::list, shape::object, shape::required, shape::text;
-  return required(
-      list(object("results", {required(text("op")), required(text("scope")),
-                              required(integer("scope_version")), required(object("values"))})));
+  return required(list(object(
+      "results",
+      {required(text("op", "The operation, such as kv.put")),
+       required(text("scope", "The scope that it changed, such as a namespace")),
+       required(integer("scope_version", "The version of the scope after the commit")),
+       required(object("values", {}, "What the operation returns; the members depend on `op`"))},
+      "The result of each domain operation, in order")));
 }
 
 Value domain_results(const Receipt& receipt) {

@@ -203,9 +203,10 @@ void add_feed_routes(Routes& routes) {
        .summary = "Read the next commits of a branch with their changes",
        .actions = {Action::kRead},
        .request = join(start, page_fields()),
-       .response = {required(list(object("blocks", join({cause_shape()}, changes_shape())))),
-                    text("next_page_token"), text("cursor", "Only on the last page of a poll"),
-                    flag("caught_up")},
+       .response = {required(list(object("blocks", join({cause_shape()}, changes_shape()),
+                                         "The commits with their changes, oldest first"))),
+                    shape::next_page_token(), text("cursor", "Only on the last page of a poll"),
+                    flag("caught_up", "On the last page: whether the cursor is at the head")},
        .operation = "feed",
        .handle = handle_poll});
   routes.push_back(

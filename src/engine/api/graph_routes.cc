@@ -77,26 +77,32 @@ Status handle_optimize(Call& call) {
 void add_graph_routes(Routes& routes) {
   using shape::Fields, shape::any, shape::branch, shape::choice, shape::flag, shape::integer,
       shape::list, shape::nullable, shape::object, shape::required, shape::snapshot, shape::text;
-  routes.push_back({.name = "schema",
-                    .method = "GET",
-                    .path = "/graphs/{graph}/schema",
-                    .summary = "Read the schema",
-                    .request = {branch(), snapshot()},
-                    .response = {required(text("schema_source"))},
-                    .operation = "schema show",
-                    .handle = handle_schema});
-  const Fields dataset{required(choice("entity_kind", {"node", "edge"})),
-                       required(text("type_name")), required(integer("entity_count")),
-                       text("dataset_path"), integer("published_dataset_version")};
+  routes.push_back(
+      {.name = "schema",
+       .method = "GET",
+       .path = "/graphs/{graph}/schema",
+       .summary = "Read the schema",
+       .request = {branch(), snapshot()},
+       .response = {required(text("schema_source", "The schema, as the text of a .pg file"))},
+       .operation = "schema show",
+       .handle = handle_schema});
+  const Fields dataset{
+      required(choice("entity_kind", {"node", "edge"}, "Whether the rows are nodes or edges")),
+      required(text("type_name", "The name of the type")),
+      required(integer("entity_count", "The number of its rows")),
+      text("dataset_path", "nodes/TYPE or edges/TYPE; it names no file"),
+      integer("published_dataset_version", "The same as graph_manifest_version")};
   routes.push_back(
       {.name = "snapshot",
        .method = "GET",
        .path = "/graphs/{graph}/snapshot",
        .summary = "Count the rows of each type",
        .request = {branch(), snapshot()},
-       .response = {required(text("graph_branch")), required(integer("graph_manifest_version")),
-                    integer("internal_schema_version"), required(list(object("datasets", dataset))),
-                    nullable(text("graph_commit_id"))},
+       .response = {required(text("graph_branch", "The branch of the request")),
+                    required(integer("graph_manifest_version", "The version that was read")),
+                    integer("internal_schema_version", "The storage format that the server writes"),
+                    required(list(object("datasets", dataset, "An entry for each type"))),
+                    nullable(text("graph_commit_id", "The commit that was read"))},
        .operation = "count",
        .handle = handle_snapshot});
   routes.push_back(
@@ -106,8 +112,11 @@ void add_graph_routes(Routes& routes) {
        .summary = "List the actions that the policy allows the caller",
        .actions = {Action::kRead},
        .request = {branch(), text("target_branch", "The branch to create, delete or merge into")},
-       .response = {required(text("actor_id")), required(text("graph_id")),
-                    required(list(text("graph_wide"))), required(list(text("actions"))),
+       .response = {required(text("actor_id", "The actor of the request")),
+                    required(text("graph_id", "The name of the graph")),
+                    required(
+                        list(text("graph_wide", "The allowed actions that concern no branch"))),
+                    required(list(text("actions", "The allowed actions on the given branches"))),
                     flag("has_row_rules", "Row rules deny some of these actions")},
        .operation = "access",
        .handle = handle_access});
@@ -120,7 +129,9 @@ void add_graph_routes(Routes& routes) {
        .body = Route::Body::kJson,
        .request = {text("operation_id", "Repeated in the response"),
                    flag("compact_all", "Rewrite every table"), any("datasets", "Not supported")},
-       .response = {text("lookup"), flag("in_progress"), object("operation")},
+       .response = {text("lookup", "Always found"), flag("in_progress", "Always false"),
+                    object("operation", {},
+                           "The numbers of tables compacted, and of fragments before and after")},
        .operation = "optimize",
        .handle = handle_optimize});
 }

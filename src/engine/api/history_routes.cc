@@ -110,9 +110,11 @@ Status handle_commits(Call& call) {
 void add_diff_routes(Routes& routes, const shape::Fields& filter, const shape::Fields& page) {
   using shape::Fields, shape::branch, shape::flag, shape::join, shape::list, shape::nullable,
       shape::object, shape::required, shape::text;
-  const Fields diff = join({nullable(text("from_commit_id")), nullable(text("to_commit_id")),
-                            nullable(text("base_commit_id"))},
-                           page);
+  const Fields diff = join(
+      {nullable(text("from_commit_id", "The commit before the changes; null for the empty graph")),
+       nullable(text("to_commit_id", "The commit after the changes; null for the empty graph")),
+       nullable(text("base_commit_id", "The merge base, in the diff of a branch"))},
+      page);
   routes.push_back(
       {.name = "diff",
        .method = "GET",
@@ -124,18 +126,23 @@ void add_diff_routes(Routes& routes, const shape::Fields& filter, const shape::F
        .response = diff,
        .operation = "diff",
        .handle = handle_diff});
-  const Fields summary{list(object("changes")), list(object("schema")),
-                       list(object("dropped")), list(object("properties")),
-                       list(object("commits")), flag("has_more_commits")};
+  const Fields summary{
+      list(object("changes", {}, "The numbers of changed rows by type")),
+      list(object("schema", {}, "The changes to the schema")),
+      list(object("dropped", {}, "The data that the changes to the schema remove")),
+      list(object("properties", {}, "The numbers of changed values by property")),
+      list(object("commits", {}, "The latest commits of the source since the merge base")),
+      flag("has_more_commits", "If true, earlier commits are not listed")};
   routes.push_back(
       {.name = "branches_diff",
        .method = "GET",
        .path = "/graphs/{graph}/branches/diff",
        .summary = "List the changes of a branch since its merge base with another",
-       .request = join({required(text("source")), text("target", "main by default"),
-                        flag("summary", "Also return totals, dropped data and commits")},
-                       filter),
-       .response = join(diff, {object("summary", summary)}),
+       .request =
+           join({required(text("source", "The changed branch")), text("target", "main by default"),
+                 flag("summary", "Also return totals, dropped data and commits")},
+                filter),
+       .response = join(diff, {object("summary", summary, "With `summary`, on the first page")}),
        .operation = "diff",
        .handle = handle_branch_diff});
 }
@@ -149,9 +156,14 @@ void add_history_routes(Routes& routes) {
       join(join(filter_fields(), page_fields()),
            {shape::flag("exact_type", "Match type against all labels, as A:B"),
             shape::flag("endpoints", "Also return the nodes of the edges"), vectors_field()});
-  const Fields node{required(text("type")), required(text("id")), required(object("properties")),
-                    list(text("labels"))};
-  const Fields page = join(changes_shape(), {text("next_page_token"), list(object("nodes", node))});
+  const Fields node{
+      required(text("type", "The type of the node")), required(text("id", "The id of the node")),
+      required(object("properties", {}, "Its scalar properties, with strings cut to 200 bytes")),
+      list(text("labels", "The labels of a schemaless node"))};
+  const Fields page =
+      join(changes_shape(),
+           {shape::next_page_token(),
+            list(object("nodes", node, "With `endpoints`: the nodes of the page's edges"))});
   add_diff_routes(routes, filter, page);
   routes.push_back(
       {.name = "commits_list",
@@ -162,8 +174,10 @@ void add_history_routes(Routes& routes) {
        .request = join({branch(), choice("listing", {"history", "unpublished", "unattached"},
                                          "Only history has entries")},
                        page_fields()),
-       .response = {required(list(object("commits", commit_shape()))),
-                    nullable(text("head_commit_id")), text("next_page_token")},
+       .response = {required(list(object("commits", commit_shape(), "The commits, newest first"))),
+                    nullable(text("head_commit_id",
+                                  "The head when the first page was read; null if there is none")),
+                    shape::next_page_token()},
        .operation = "log",
        .handle = handle_commits});
   routes.push_back({.name = "commits_get",
@@ -171,7 +185,7 @@ void add_history_routes(Routes& routes) {
                     .path = "/graphs/{graph}/commits/{id}",
                     .summary = "Describe a commit",
                     .actions = {Action::kRead},
-                    .request = {branch()},
+                    .request = {branch(), text("id", "The commit")},
                     .response = commit_shape(),
                     .operation = "show",
                     .handle = handle_commit});
@@ -180,7 +194,7 @@ void add_history_routes(Routes& routes) {
                     .path = "/graphs/{graph}/commits/{id}/changes",
                     .summary = "List the rows that a commit changed",
                     .actions = {Action::kRead},
-                    .request = join({branch()}, filter),
+                    .request = join({branch(), text("id", "The commit")}, filter),
                     .response = join({cause_shape()}, page),
                     .operation = "show",
                     .handle = handle_commit_changes});

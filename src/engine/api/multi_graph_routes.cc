@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/api/query_response.h"
+#include "engine/api/query_routes.h"
 #include "engine/api/response.h"
 #include "engine/core/vector_warnings.h"
 #include "engine/operations/groups/multi_graph.h"
@@ -171,14 +172,15 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
 }
 
 shape::Fields spanning_update_shape() {
-  shape::Fields receipt{shape::required(shape::text("graph")),
-                        shape::nullable(shape::text("commit"))};
-  for (const char* name : {"version", "position", "nodes_inserted", "nodes_updated",
-                           "nodes_deleted", "edges_inserted", "edges_updated", "edges_deleted"})
-    receipt.push_back(shape::required(shape::integer(name)));
-  return {shape::text("transaction", "The id of a multi-graph transaction"), shape::text("key"),
-          shape::flag("replayed"), shape::list(shape::object("graphs", receipt)),
-          shape::list(shape::text("warnings"))};
+  shape::Fields receipt{
+      shape::required(shape::text("graph", "The name of the graph")),
+      shape::nullable(shape::text("commit", "The id of the commit; null if nothing changed"))};
+  receipt = shape::join(shape::join(receipt, version_and_position_shape()), row_counts_shape());
+  return {shape::text("transaction", "The id of a multi-graph transaction"),
+          shape::text("key", "The idempotency key"),
+          shape::flag("replayed", "Whether an earlier request with this key made the change"),
+          shape::list(shape::object("graphs", receipt, "What the transaction did to each graph")),
+          shape::list(shape::text("warnings", "About computed vectors; absent if there are none"))};
 }
 
 Status answer_spanning_update(Call& call, const multi_graph::Statement& update) {
@@ -194,14 +196,22 @@ Status answer_spanning_update(Call& call, const multi_graph::Statement& update) 
 void add_multi_graph_routes(Routes& routes) {
   using shape::Fields, shape::flag, shape::integer, shape::join, shape::list, shape::nullable,
       shape::object, shape::required, shape::text;
-  const Fields statement{text("graph", "By default the graph of the path"), required(text("query")),
-                         text("name"), object("params"),
+  const Fields statement{text("graph", "By default the graph of the path"),
+                         required(text("query", "The text of the statement")),
+                         text("name", "The query to run, if a .gq text has several"),
+                         parameters_field(),
                          shape::choice("lang", {"gq", "cypher", "sparql"},
                                        "By default Cypher for a schemaless graph, otherwise gq")};
-  const Fields graph{required(text("graph")), text("branch"), text("if_commit"),
-                     integer("if_version"),
-                     object("fence", {required(integer("epoch")), required(integer("token"))})};
-  const Fields result{required(integer("statement")), required(list(object("rows")))};
+  const Fields graph{required(text("graph", "The name of the graph")),
+                     text("branch", "The branch; that of the request by default"),
+                     text("if_commit", "Write only if this commit is the head of the branch"),
+                     integer("if_version", "Write only if the branch has this version"),
+                     object("fence",
+                            {required(integer("epoch", "The EPOCH of EPOCH:TOKEN")),
+                             required(integer("token", "The TOKEN of EPOCH:TOKEN"))},
+                            "A fencing token")};
+  const Fields result{required(integer("statement", "The number of the statement, from 1")),
+                      required(list(object("rows", {}, "The rows that it returned")))};
   routes.push_back(
       {.name = "multi_graph",
        .method = "POST",
@@ -211,11 +221,14 @@ void add_multi_graph_routes(Routes& routes) {
        .actions = {Action::kChange, Action::kRead, Action::kDomainRead},
        .commit_owners = {"apply"},
        .body = Route::Body::kJson,
-       .request = join({required(list(object("statements", statement))),
-                        list(object("graphs", graph, "The branch and conditions of each graph")),
-                        flag("all"), shape::branch()},
-                       limit_fields()),
-       .response = join(spanning_update_shape(), {list(object("results", result))}),
+       .request = join(
+           {required(list(object("statements", statement, "The statements, which run in order"))),
+            list(object("graphs", graph, "The branch and conditions of each graph")), all_field(),
+            shape::branch()},
+           limit_fields()),
+       .response =
+           join(spanning_update_shape(),
+                {list(object("results", result, "An entry for each statement that returns rows"))}),
        .handle = handle_multi_graph});
   routes.push_back(
       {.name = "multi_graph_recover",
@@ -227,8 +240,10 @@ void add_multi_graph_routes(Routes& routes) {
        .commit_owners = {"apply"},
        .body = Route::Body::kJson,
        .request = {flag("roll_back", "Undo a decided transaction instead of completing it")},
-       .response = {nullable(text("transaction")), nullable(text("state")),
-                    nullable(flag("applied"))},
+       .response =
+           {nullable(text("transaction", "The id of the transaction; null if there was none")),
+            nullable(text("state", "The state of the transaction")),
+            nullable(flag("applied", "Whether this graph keeps the transaction's changes"))},
        .handle = handle_multi_graph_recovery});
 }
 

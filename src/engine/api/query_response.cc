@@ -218,15 +218,18 @@ shape::Fields read_option_fields() {
 
 shape::Fields read_shape() {
   using shape::integer, shape::list, shape::nullable, shape::object, shape::required, shape::text;
-  return {required(text("query_name")),
-          required(object("target", {text("branch"), text("snapshot")})),
+  return {required(text("query_name", "The name of the query; empty if none was given")),
+          required(object("target",
+                          {text("branch", "The branch; absent if `snapshot` was given"),
+                           text("snapshot", "The `snapshot` of the request, if any")},
+                          "What the request asked to read")),
           required(nullable(text("graph_commit_id", "The commit that was read"))),
-          integer("version"),
-          required(integer("row_count")),
-          required(list(text("columns"))),
+          integer("version", "The version that was read"),
+          required(integer("row_count", "The number of rows returned")),
+          required(list(text("columns", "The names of the columns, in order"))),
           column_types_field(),
           list(text("warnings", "Probable mistakes in the query; absent if there are none")),
-          required(list(object("rows"))),
+          required(list(object("rows", {}, "The rows, each with a member for each column"))),
           omitted_vectors_field()};
 }
 

@@ -86,8 +86,8 @@ Status reply_with_returned(Call& call, Value::Object body, engine::TypedResult r
 
 shape::Fields returned_shape() {
   using shape::integer, shape::list, shape::object, shape::text;
-  return {integer("row_count"),
-          list(text("columns")),
+  return {integer("row_count", "The number of rows returned"),
+          list(text("columns", "The names of the columns, in order")),
           column_types_field(),
           list(text("warnings", "Probable mistakes in the statement; absent if there are none")),
           list(object("rows", {}, "What the statement returns")),
@@ -98,8 +98,11 @@ shape::Fields returned_shape() {
 shape::Fields write_shape() {
   using shape::integer, shape::join, shape::object, shape::required, shape::text;
   return join(
-      {required(text("branch")), required(text("query_name")), required(integer("affected_nodes")),
-       required(integer("affected_edges")), object("outcome", {}, "Of a branch statement")},
+      {required(text("branch", "The branch of the write")),
+       required(text("query_name", "The name of the query; empty if none was given")),
+       required(integer("affected_nodes", "The number of nodes inserted, updated or deleted")),
+       required(integer("affected_edges", "The number of edges inserted, updated or deleted")),
+       object("outcome", {}, "Of a branch statement")},
       join(returned_shape(), receipt_shape()));
 }
 

@@ -8,6 +8,7 @@
 #include "engine/core/vector_warnings.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/results/shapes.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -27,6 +28,11 @@ Value::Object brief_commit(const CommitId& id, Version version) {
                        {"kind", "published"},
                        {"graph_manifest_version", version.value},
                        {"created_at", id.ulid.time_ms() * 1000}});
+}
+
+shape::Field required_integer(const ops::returns::Member& member) {
+  return shape::required(
+      shape::integer(std::string(member.name).c_str(), std::string(member.help).c_str()));
 }
 
 }  // namespace
@@ -66,19 +72,24 @@ const schema::RecordType* declared_type(const schema::Schema& types, std::string
 shape::Fields commit_shape() {
   using shape::choice, shape::integer, shape::list, shape::nullable, shape::object, shape::required,
       shape::text;
-  return {required(text("graph_commit_id")),
-          required(choice("kind", {"published"})),
-          required(integer("graph_manifest_version")),
-          required(integer("created_at", "Microseconds since 1970")),
-          text("graph_branch"),
-          text("parent_commit_id"),
-          text("merged_parent_commit_id"),
-          text("actor_id"),
-          text("committed_at", "The time from which reads see it"),
-          text("surface", "The type of request that made it"),
-          nullable(text("purpose")),
-          list(object("totals", {text("entity_kind"), text("type_name"), integer("inserted"),
-                                 integer("updated"), integer("deleted")}))};
+  return {
+      required(text("graph_commit_id", "The id of the commit")),
+      required(choice("kind", {"published"}, "Every commit is published")),
+      required(integer("graph_manifest_version", "The version of the branch after the commit")),
+      required(integer("created_at", "Microseconds since 1970")),
+      text("graph_branch", "The branch on which the commit was made"),
+      text("parent_commit_id", "The first parent; absent if there is none"),
+      text("merged_parent_commit_id", "The second parent, which a merge has"),
+      text("actor_id", "The actor that made the commit"),
+      text("committed_at", "The time from which reads see it"),
+      text("surface", "The type of request that made it"),
+      nullable(text("purpose", "The reason that the actor gave, if any")),
+      list(object("totals",
+                  {text("entity_kind", "node or edge"), text("type_name", "The name of the type"),
+                   integer("inserted", "The number of rows inserted"),
+                   integer("updated", "The number of rows updated"),
+                   integer("deleted", "The number of rows deleted")},
+                  "The numbers of changed rows by type"))};
 }
 
 Value::Object commit_value(const CommitInfo& commit) {
@@ -112,20 +123,40 @@ std::optional<CommitInfo> logged_commit(Call& call, const std::string& id,
   return *std::move(commit);
 }
 
+shape::Fields version_and_position_shape() {
+  return {required_integer(ops::returns::kNewVersion), required_integer(ops::returns::kPosition)};
+}
+
+shape::Fields row_counts_shape() {
+  shape::Fields counts;
+  for (const std::string_view name : {"nodes_inserted", "nodes_updated", "nodes_deleted",
+                                      "edges_inserted", "edges_updated", "edges_deleted"}) {
+    for (const ops::returns::Member& member : ops::returns::kRowCounts) {
+      if (member.name == name) counts.push_back(required_integer(member));
+    }
+  }
+  return counts;
+}
+
+shape::Field key_validity_field() {
+  return shape::integer("key_valid_until_ms",
+                        "When the key expires, in milliseconds since 1970; 0 if it is not stored");
+}
+
 shape::Fields receipt_shape() {
-  using shape::Fields, shape::flag, shape::integer, shape::nullable, shape::object, shape::required,
-      shape::text;
+  using shape::Fields, shape::flag, shape::nullable, shape::object, shape::required, shape::text;
   Fields receipt{
       required(text("key", "The idempotency key")),
       required(flag("replayed", "Whether an earlier request with this key made the change"))};
-  for (const char* name :
-       {"key_valid_until_ms", "version", "position", "sequence", "nodes_inserted", "nodes_updated",
-        "nodes_deleted", "edges_inserted", "edges_updated", "edges_deleted"})
-    receipt.push_back(required(integer(name)));
+  receipt.push_back(required(key_validity_field()));
+  receipt = shape::join(std::move(receipt), version_and_position_shape());
+  receipt.push_back(required_integer(ops::returns::kNewSequence));
+  receipt = shape::join(std::move(receipt), row_counts_shape());
   receipt.push_back(
       shape::list(text("warnings", "About computed vectors; absent if there are none")));
-  return {text("actor_id"), nullable(object("commit", commit_shape(), "Null if nothing changed")),
-          object("receipt", std::move(receipt))};
+  return {text("actor_id", "The actor of the request"),
+          nullable(object("commit", commit_shape(), "Null if nothing changed")),
+          object("receipt", std::move(receipt), "What the write did, and its idempotency key")};
 }
 
 Value::Object with_row_counts(const Receipt& receipt, Value::Object members) {

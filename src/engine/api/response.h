@@ -37,6 +37,11 @@ std::optional<CommitInfo> logged_commit(Call& call, const std::string& id,
 Value::Object with_row_counts(const Receipt& receipt, Value::Object members);
 /// `actor_id`, `commit` and `receipt`.
 shape::Fields receipt_shape();
+/// The version and the log position of a write.
+shape::Fields version_and_position_shape();
+/// The members that with_row_counts() adds.
+shape::Fields row_counts_shape();
+shape::Field key_validity_field();
 void add_receipt(Value::Object& body, const Receipt& receipt, const WriteOptions& options);
 
 Value conflict_list(const MergeResult& result);

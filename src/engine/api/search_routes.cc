@@ -39,7 +39,7 @@ void add_search_routes(Routes& routes) {
       list(text("properties", "The properties to return; all by default")),
       choice("mode", {"any", "all", "phrase", "prefix", "fuzzy"}, "How words match"),
       integer("edits", "The edit distance of the fuzzy mode"),
-      choice("distance", {"l2", "cosine", "dot"}),
+      choice("distance", {"l2", "cosine", "dot"}, "How vectors are compared"),
       integer("width", group::kSearchWidthHelp),
       integer("k", "The constant of rank fusion"),
       integer("candidates", "The nearest nodes that rank fusion considers"),

@@ -46,4 +46,8 @@ Field snapshot() {
               "Read an earlier state: a commit, a tag, a revision such as HEAD~2, or a time");
 }
 
+Field next_page_token() {
+  return text("next_page_token", "The page_token of the next page; absent on the last page");
+}
+
 }  // namespace braid::api::shape

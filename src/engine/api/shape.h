@@ -27,5 +27,6 @@ Fields join(Fields first, const Fields& second);
 
 Field branch();
 Field snapshot();
+Field next_page_token();
 
 }  // namespace braid::api::shape

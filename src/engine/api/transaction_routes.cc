@@ -61,17 +61,17 @@ Status handle_transaction(Call& call) {
 }  // namespace
 
 void add_transaction_routes(Routes& routes) {
-  using shape::Fields, shape::branch, shape::flag, shape::join, shape::list, shape::object,
-      shape::required, shape::text;
+  using shape::Fields, shape::branch, shape::join, shape::list, shape::object, shape::required,
+      shape::text;
   const std::string help = fmt::format("Objects with `op` ({}) and its arguments",
                                        fmt::join(domain_operation_names(), ", "));
   const Fields request{required(list(object("operations", {}, help.c_str()))),
                        text("query", "A mutation that commits with the operations"),
-                       text("name"),
-                       object("params"),
+                       text("name", "The query to run, if a .gq text has several"),
+                       parameters_field(),
                        language_field(),
                        typed_values_field(),
-                       flag("all"),
+                       all_field(),
                        branch()};
   routes.push_back(
       {.name = "transaction",

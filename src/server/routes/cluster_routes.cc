@@ -126,36 +126,40 @@ Status list_deployments(Call& call) {
 }
 
 shape::Fields graph_entry() {
-  return {required(text("graph_id")),
-          text("uri"),
-          required(choice("state", {"ready", "blocked"})),
-          text("action"),
-          flag("read_available"),
-          flag("write_available"),
-          text("incarnation"),
-          text("failure")};
+  return {required(text("graph_id", "The name of the graph")),
+          text("uri", "The path of the graph on the server"),
+          required(choice("state", {"ready", "blocked"}, "A graph that has failed is blocked")),
+          text("action", "none, or recover if the graph is blocked"),
+          flag("read_available", "Whether the graph is ready"),
+          flag("write_available", "Whether the graph is ready"),
+          text("incarnation", "Tells the graph from others that have had its name"),
+          text("failure", "Why the graph is blocked")};
 }
 
 shape::Fields catalog_receipt() {
-  return {text("actor_id"), nullable(text("commit", "The commit in the catalog")),
-          flag("replayed")};
+  return {text("actor_id", "The actor of the request"),
+          nullable(text("commit", "The commit in the catalog")),
+          flag("replayed", "Whether an earlier request with this key made the change")};
 }
 
 void add_lifecycle(server::Routes& routes) {
   const Field id = required(text("graph_id", "The name of the graph"));
-  routes.push_back({.name = "graphs",
-                    .method = "GET",
-                    .path = "/graphs",
-                    .summary = "List the tenant's graphs and their states",
-                    .actions = {Action::kGraphList},
-                    .response = {required(list(object("graphs", graph_entry())))},
-                    .handle = list_graphs});
+  routes.push_back(
+      {.name = "graphs",
+       .method = "GET",
+       .path = "/graphs",
+       .summary = "List the tenant's graphs and their states",
+       .actions = {Action::kGraphList},
+       .response = {required(list(object("graphs", graph_entry(), "The graphs of the tenant")))},
+       .handle = list_graphs});
   routes.push_back({.name = "graphs_discovery",
                     .method = "GET",
                     .path = "/graphs/discovery",
                     .summary = "List the graphs that the caller may use",
                     .admission = Route::Admission::kAdapter,
-                    .response = {required(list(object("graphs", {id, text("display_name")})))},
+                    .response = {required(
+                        list(object("graphs", {id, text("display_name", "The same as graph_id")},
+                                    "The graphs that the caller may use")))},
                     .handle = discover_graphs});
   routes.push_back(
       {.name = "graphs_create",
@@ -170,7 +174,9 @@ void add_lifecycle(server::Routes& routes) {
                    flag("schemaless", "Create a graph without a schema"),
                    text("policy", "The text of the graph's YAML policy"),
                    flag("if_not_exists", "Succeed if the graph exists with this schema")},
-       .response = join({id, text("uri"), required(flag("created")), text("incarnation")},
+       .response = join({id, text("uri", "The path of the graph on the server"),
+                         required(flag("created", "False if the graph already existed")),
+                         text("incarnation", "Tells the graph from others that have had its name")},
                         catalog_receipt()),
        .handle = create_graph});
   routes.push_back(
@@ -182,24 +188,36 @@ void add_lifecycle(server::Routes& routes) {
        .actions = {Action::kConfigManage},
        .commit_owners = {kCatalogMethod},
        .request = {text("incarnation", "Delete the graph only if it is this incarnation")},
-       .response = join({id, flag("deleted"), text("incarnation")}, catalog_receipt()),
+       .response = join({id, flag("deleted", "Always true"),
+                         text("incarnation", "Tells the graph from others that have had its name")},
+                        catalog_receipt()),
        .handle = delete_graph});
 }
 
 void add_deployments(server::Routes& routes) {
-  const Field sent = required(object(
-      "deployment", {required(object("files", {}, "The text of each file, by relative path")),
-                     text("config", "The file to start from; cluster.yaml by default")}));
-  const Fields step{text("tenant"), text("graph_id"), required(text("action")), text("detail"),
-                    required(flag("destructive"))};
-  const Fields plan{required(text("plan_id")), required(flag("destructive")),
-                    required(list(object("steps", step)))};
-  const Fields deployment = join(join(plan, catalog_receipt()),
-                                 {required(text("deployment_id")),
-                                  required(choice("status", {"applied", "applying", "failed"})),
-                                  text("created_at"), text("error")});
-  const Fields response{flag("active"), flag("in_progress"),
-                        required(object("deployment", deployment))};
+  const Field sent =
+      required(object("deployment",
+                      {required(object("files", {}, "The text of each file, by relative path")),
+                       text("config", "The file to start from; cluster.yaml by default")},
+                      "The files that declare the graphs"));
+  const Fields step{text("tenant", "The tenant that the step concerns"),
+                    text("graph_id", "The name of the graph; empty for the tenant's own settings"),
+                    required(text("action", "What the step does")),
+                    text("detail", "Details of the step; may be empty"),
+                    required(flag("destructive", "Whether the step destroys data"))};
+  const Fields plan{
+      required(text("plan_id", "The id of the plan, for `approve`")),
+      required(flag("destructive", "Whether a step is destructive, so that `approve` is required")),
+      required(list(object("steps", step, "The steps of the plan")))};
+  const Fields deployment = join(
+      join(plan, catalog_receipt()),
+      {required(text("deployment_id", "The id of the deployment")),
+       required(choice("status", {"applied", "applying", "failed"}, "The state of the deployment")),
+       text("created_at", "The time of the request"), text("error", "Why the deployment failed")});
+  const Fields response{
+      flag("active", "Whether the status is applied"),
+      flag("in_progress", "Whether the status is applying"),
+      required(object("deployment", deployment, "The plan of the deployment and its outcome"))};
   routes.push_back({.name = "cluster_plan",
                     .method = "POST",
                     .path = "/cluster/plan",
@@ -222,15 +240,21 @@ void add_deployments(server::Routes& routes) {
                    text("approve", "The plan_id; required if the plan is destructive")},
        .response = response,
        .handle = deploy});
-  const Fields status{list(object("graphs", join(graph_entry(), {text("tenant"), text("path")}))),
-                      list(object("deployments", deployment))};
-  routes.push_back({.name = "cluster_status",
-                    .method = "GET",
-                    .path = "/cluster/deployments",
-                    .summary = "List the graphs and the latest deployments",
-                    .actions = {Action::kConfigManage},
-                    .response = {required(object("status", status))},
-                    .handle = list_deployments});
+  const Fields status{
+      list(object("graphs",
+                  join(graph_entry(),
+                       {text("tenant", "The tenant of the graph"),
+                        text("path", "The location of the graph; only on the operator's socket")}),
+                  "The graphs and their states")),
+      list(object("deployments", deployment, "The latest deployments"))};
+  routes.push_back(
+      {.name = "cluster_status",
+       .method = "GET",
+       .path = "/cluster/deployments",
+       .summary = "List the graphs and the latest deployments",
+       .actions = {Action::kConfigManage},
+       .response = {required(object("status", status, "The graphs and the deployments"))},
+       .handle = list_deployments});
   routes.push_back({.name = "cluster_deployment",
                     .method = "GET",
                     .path = "/cluster/deployments/{id}",

@@ -165,10 +165,10 @@ Status list_staged_changes(server::Call& call) {
 }
 
 shape::Fields staged_changes_shape() {
-  using shape::flag, shape::list, shape::object, shape::required, shape::text;
+  using shape::flag, shape::list, shape::object, shape::required;
   return {required(list(object("totals", {}, "The numbers of changed rows by type"))),
           required(flag("is_complete", "False if it also changes something other than rows")),
-          api::changes_shape().front(), text("next_page_token")};
+          api::changes_shape().front(), shape::next_page_token()};
 }
 
 /// Runs the handler of a route that loads. The transaction is released before the reply, and is
@@ -272,7 +272,8 @@ void add_open_transaction_routes(server::Routes& routes) {
       join({shape::branch(), shape::snapshot(), flag("read_only", "Refuse writes"),
             api::all_field()},
            api::limit_fields()),
-      {required(text("id")), required(text("key", "Its idempotency key")),
+      {required(text("id", "The id of the transaction, for the paths of its steps")),
+       required(text("key", "Its idempotency key")),
        required(flag("is_replay", "The key has committed, so writes are not executed"))},
       begin_transaction);
   allow_statements(
@@ -280,8 +281,11 @@ void add_open_transaction_routes(server::Routes& routes) {
           {required(text("query", "One statement; only Cypher and .gq can read")),
            api::parameters_field(), api::language_field(), api::typed_values_field(),
            api::vectors_field()},
-          {has_writes, required(integer("row_count")), required(list(text("columns"))),
-           api::column_types_field(), list(text("warnings")), required(list(object("rows"))),
+          {has_writes, required(integer("row_count", "The number of rows returned")),
+           required(list(text("columns", "The names of the columns, in order"))),
+           api::column_types_field(),
+           list(text("warnings", "Probable mistakes in the statement; absent if there are none")),
+           required(list(object("rows", {}, "The rows, each with a member for each column"))),
            api::rows_unavailable_field(), api::omitted_vectors_field()},
           run_in_transaction));
   const std::string help =
@@ -298,7 +302,7 @@ void add_open_transaction_routes(server::Routes& routes) {
       "commit", "Commit a transaction; it may be sent again",
       {text("purpose", "Is recorded in the commit, instead of the first request's Braid-Purpose")},
       join({api::domain_results_field()}, api::receipt_shape()), commit_transaction));
-  add("rollback", "Roll back a transaction", {}, {required(flag("rolled_back"))},
+  add("rollback", "Roll back a transaction", {}, {required(flag("rolled_back", "Always true"))},
       roll_back_transaction);
 }
 

@@ -103,18 +103,24 @@ void add_stored_query_routes(Routes& routes) {
   using enum Action;
   const auto mutate = std::ranges::find(routes, "mutate", &Route::name);
   Routes added{conditional_variant(*mutate, handle_conditional_mutate)};
-  const Fields parameter{required(text("name")), required(text("kind")), required(flag("nullable")),
-                         text("item_kind"), integer("vector_dim")};
-  const Fields entry{required(text("name")),     required(text("tool_name")),
-                     required(flag("mutation")), text("description"),
-                     text("instruction"),        required(list(object("params", parameter)))};
+  const Fields parameter{required(text("name", "The name of the parameter")),
+                         required(text("kind", "The type of the parameter")),
+                         required(flag("nullable", "Whether the parameter may be null or absent")),
+                         text("item_kind", "The type of a list's elements"),
+                         integer("vector_dim", "The dimension of a vector")};
+  const Fields entry{required(text("name", "The name of the query")),
+                     required(text("tool_name", "The same as name")),
+                     required(flag("mutation", "Whether the query writes")),
+                     text("description", "What the query does, as its author wrote"),
+                     text("instruction", "How to use the query, as its author wrote"),
+                     required(list(object("params", parameter, "The parameters of the query")))};
   added.push_back({.name = "queries",
                    .method = "GET",
                    .path = "/graphs/{graph}/queries",
                    .summary = "List the stored queries and their parameters",
                    .actions = {kRead},
                    .request = {branch()},
-                   .response = {required(list(object("queries", entry)))},
+                   .response = {required(list(object("queries", entry, "The stored queries")))},
                    .handle = handle_queries});
   ops::Access access = ops::row_named("mutate")->access;
   access.actions.insert(access.actions.begin(), kInvokeQuery);
