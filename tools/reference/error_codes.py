@@ -53,7 +53,7 @@ _MEANINGS = {
     "busy": "A limit on concurrent requests is reached, or a write with the same key is running.",
     "tenant_quota": "The tenant of a work queue has reached its limit of valid leases.",
     "locked": "Another process holds the write lock of the graph.",
-    "outcome_unknown": "The write may be committed. Repeat it with the same key.",
+    "outcome_unknown": "The write may have been committed. Repeat it with the same key.",
     "unavailable": "A server, a storage service or a resource is not available at the moment.",
     "deadline_exceeded": "The time limit of the request has passed.",
     "cancelled": "The request was cancelled.",

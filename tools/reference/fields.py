@@ -52,7 +52,7 @@ class Tables:
             earlier = self._first_use.get(field.members)
             if earlier:
                 description = f"{description.removesuffix('.')}. " * bool(description)
-                description += f"Its members are those of {earlier}"
+                description += f"The members are those of {earlier}."
             yield [code(name) + " (required)" * field.is_required, field.type, description]
             if not earlier:
                 yield from self._rows(field.members, heading, f"{name}.")

@@ -10,7 +10,8 @@ from reference.markdown import Page, code, fenced, link, sentence, table
 from reference.product import Product
 
 _LINE_WIDTH = 100
-_MODES = {"READ": "It only reads.", "WRITE": "It may write.", "SCHEMA": "It may change the schema."}
+_MODES = {"READ": "It does not write to the graph.", "WRITE": "It may write.",
+          "SCHEMA": "It may change the schema."}
 
 
 def _show(product: Product, kind: str) -> list[Json]:

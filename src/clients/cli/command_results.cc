@@ -144,7 +144,7 @@ constexpr Member kQueryParameter[] = {
 
 constexpr Member kStoredQuery[] = {
     {"name", kText, "The query has this name."},
-    {"tool_name", kText, "Its MCP tool has this name."},
+    {"tool_name", kText, "This is the same as name."},
     {"mutation", kFlag, "If true, it writes."},
     {"description", maybe(kText), "This text says what it does."},
     {"instruction", maybe(kText), "This text tells an agent when to use it."},
@@ -190,13 +190,13 @@ constexpr Declaration kDeclared[] = {
      "the load, the schema and the plan.",
      kInitialised},
     {"copy", kOne,
-     "Returns an object that describes the copy. That of a Bolt database has graph, commit, and "
-     "the members from nodes on.",
+     "Returns an object that describes the copy. The copy of a Bolt database has only the "
+     "members graph, commit, nodes, edges, constraints, indexes and not_copied.",
      kCopiedFromAny},
     {"restore", kOne,
      "Returns an object that describes the new graph, and then fails if damage was skipped. With "
-     "--cluster, it returns one row for each graph instead, with its name as graph, and commit, "
-     "position and lost.",
+     "--cluster, it returns one row for each graph instead, with the columns graph (its name), "
+     "commit, position and lost.",
      kRestored},
     {"policy validate", kOne, "Returns an object that describes the valid policy.", kPolicyValid},
     {"policy test", kOne,

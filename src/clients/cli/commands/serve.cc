@@ -95,7 +95,9 @@ constexpr Field kTotalTempSpace =
     ops::size_field("max_temp_space", "The temporary files of all running statements")
         .with_default("32G");
 constexpr Field kQueryTimeout =
-    ops::seconds_field("query_timeout", "Per request if given, else per statement; 0: none")
+    ops::seconds_field("query_timeout",
+                       "The time limit of a whole request, or 0 for none; without this option, the "
+                       "default limits each statement")
         .with_default("60");
 constexpr Field kClientTimeout =
     ops::seconds_field("client_timeout",

@@ -45,7 +45,7 @@ constexpr Field kDeadLetter{.name = "dead_letter",
                             .excludes = "delay"};
 constexpr Field kAttempts =
     number_field("max_attempts", "N",
-                 "Make a message a dead letter after N failed deliveries; 0 never does")
+                 "Make a message a dead letter after this many failed deliveries; 0 never does")
         .required();
 
 broker::Queue queue_of(const Arguments& arguments) {

@@ -29,17 +29,18 @@ using Outcome = MergeResult::Outcome;
 
 constexpr Field kSource = argument_field("source", "The branch, tag or commit to merge");
 constexpr Field kRevision = argument_field("commit", "The commit").revision();
-constexpr Field kReverted{.name = kRevision.name,
-                          .help = "The commit; of a merge, the commits that it brought are undone",
-                          .is_positional = true,
-                          .is_revision = true};
+constexpr Field kReverted{
+    .name = kRevision.name,
+    .help = "The commit to undo; a merge stands for the commits that it brought in",
+    .is_positional = true,
+    .is_revision = true};
 constexpr Field kUndoneActor{.name = "actor",
                              .placeholder = "NAME",
                              .help = "Undo the commits of this actor instead",
                              .needs = "since"};
 constexpr Field kSince{.name = "since",
                        .placeholder = "REVISION",
-                       .help = "The last version whose commits by <actor> stay"_refs,
+                       .help = "Undo only the commits that <actor> made after this version"_refs,
                        .needs = kUndoneActor.name,
                        .excludes = kReverted.name,
                        .is_revision = true};

@@ -69,9 +69,10 @@ constexpr Field kPriority{.name = "priority",
                           .placeholder = "N",
                           .help = "Lower numbers are claimed first",
                           .default_value = "0"};
-constexpr Field kDeadline{.name = "deadline",
-                          .placeholder = "DURATION|TIME",
-                          .help = "Make the item a dead letter instead of starting it after this"};
+constexpr Field kDeadline{
+    .name = "deadline",
+    .placeholder = "DURATION|TIME",
+    .help = "After this time, make the item a dead letter instead of starting it"};
 constexpr Field kAttempts{.name = "max_attempts",
                           .type = FieldType::kInteger,
                           .placeholder = "N",
@@ -98,7 +99,7 @@ constexpr Field kItems{
     .excludes = "id"};
 constexpr Field kInFlight =
     number_field("max_tenant_in_flight", "N",
-                 "Claim only while the tenant has fewer than N valid leases; 1 to 4096")
+                 "Claim only while the tenant has fewer valid leases than this; 1 to 4096")
         .with_default("64");
 constexpr Field kLease = interval("lease", "The duration of the lease", "30s");
 constexpr Field kEpoch =

@@ -21,8 +21,8 @@ constexpr Member kEvent[] = {
     {"previous", kInteger,
      "The previous event of the same branch or domain has this number, or 0 if there is none."},
     {"kind", kText,
-     "The kind is engine.projection.rebuild for a commit to a branch, and such as kv.put for a "
-     "domain."},
+     "The kind is engine.projection.rebuild for a commit to a branch, and a name such as kv.put "
+     "for a domain."},
     kEventOperation,
     kEventCommit,
     {"position", kInteger, "The commit has this position in the log."},
@@ -222,7 +222,7 @@ constexpr Declaration kDeclared[] = {
      "Returns one row for each event that the consumer failed to process.", kDeadEvent},
     {"work submit", kOne,
      "Returns the receipt of the commit, with the state of the item if there is only one. If the "
-     "items need several commits, it returns only submitted, commits and replayed.",
+     "items need several commits, it returns only the members submitted, commits and replayed.",
      kSubmitted},
     {"work claim", kOne,
      "Returns the receipt of the claim, with the leased item. The item's members are null unless "

@@ -109,11 +109,11 @@ constexpr HelpEntry kApocProcedureEntries[] = {
      "map. Its changes are part of the calling statement's commit.",
      {kInnerParametersNote}},
     {"apoc.cypher.runMany",
-     "Runs statements that semicolons separate and that may write, and returns their rows as maps. "
+     "Runs statements, separated by semicolons, that may write, and returns their rows as maps. "
      "All changes are part of the calling statement's commit.",
      {kScriptParametersNote, kScriptOptionsNote}},
     {"apoc.cypher.runManyReadOnly",
-     "Runs read-only statements that semicolons separate, and returns their rows as maps.",
+     "Runs read-only statements, separated by semicolons, and returns their rows as maps.",
      {kScriptParametersNote, kScriptOptionsNote}},
     {"apoc.periodic.iterate",
      "Runs an action on the rows of a query in batches, and commits each batch on its own. A batch "

@@ -8,9 +8,10 @@ namespace {
 constexpr HelpNote kLuceneQueryNote = {"queryString", "A query in Lucene's syntax."};
 constexpr HelpNote kFullTextOptionsNote = {"options",
                                            "The keys are `skip`, `limit` and `analyzer`."};
-constexpr HelpNote kContinuesNote = {
-    "continues",
-    "If it is true, the rows go on beyond that number, until a later `LIMIT` ends them.", "false"};
+constexpr HelpNote kContinuesNote = {"continues",
+                                     "If it is true, the rows go on beyond the requested number of "
+                                     "neighbors, until a later `LIMIT` ends them.",
+                                     "false"};
 constexpr HelpNote kStoredVectorNote = {"vector", "A list of one or more finite numbers."};
 constexpr HelpNote kSearchLabelNote = {"label", "A string literal."};
 constexpr HelpNote kSearchQueryNote = {"query",
