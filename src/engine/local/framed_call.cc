@@ -199,8 +199,10 @@ std::string error_message(const Error& error, const std::optional<ops::Source>& 
 
 std::string failure_message(const ops::Call& call, const Error& error, bool colours) {
   const bool json = ops::wants_json(call.arguments());
-  if (!call.bad_rows().empty())
-    return ops::failed_load_text(error, call.bad_rows(), json, {.colours = colours});
+  if (!call.bad_rows().empty()) {
+    return ops::failed_load_text(error, call.bad_rows(), json, {.colours = colours},
+                                 ops::may_skip_rows(call.arguments()));
+  }
   // Where an error names a method of the library, name the corresponding command.
   const std::string* const method = error.detail("method");
   return error_message(method == nullptr

@@ -152,6 +152,7 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
   BRAID_ASSIGN(const auto catalog, schema::make_catalog(head->schema()));
   const bool is_schemaless = catalog.schema().is_schemaless();
   tabular::infer::Context context;
+  context.may_skip_rows = may_skip_rows(call.arguments());
   BRAID_ASSIGN(context.stored, stored_types(call, graph, *head, load, is_schemaless));
   context.plan = {&catalog.schema(), schema::plan_of(catalog.schema())};
   context.has_values = [&](const schema::RecordType& type, bool is_edge, std::size_t property) {

@@ -120,8 +120,15 @@ std::string bad_row_text(const Error& error) {
   return printable(text.append(reason));
 }
 
+bool may_skip_rows(const Arguments& arguments) {
+  const Operation& operation = arguments.operation();
+  if (operation.name != "load" || arguments.has(operation.named("dry_run"))) return true;
+  const std::string mode = arguments.text(operation.named("mode"));
+  return mode != "refresh" && mode != "overwrite";
+}
+
 std::string failed_load_text(const Error& error, std::span<const Error> bad_rows, bool json,
-                             const TextOptions& style) {
+                             const TextOptions& style, bool suggests_skipping) {
   if (json) {
     Value::List rows;
     for (const Error& row : bad_rows) rows.push_back(error_value(row));
@@ -140,8 +147,10 @@ std::string failed_load_text(const Error& error, std::span<const Error> bad_rows
   text += fmt::format("nothing was loaded; {}{} rows are bad:\n",
                       bad_rows.size() == kBadRowsReported ? "at least " : "", bad_rows.size());
   for (const Error& row : bad_rows) text += fmt::format("  {}\n", bad_row_text(row));
-  return base::plain(text + of_endpoints +
-                     "hint: <rejects FILE> loads the good rows and saves the others\n"_refs);
+  const char* const hint =
+      suggests_skipping ? "hint: <rejects FILE> loads the good rows and saves the others\n"_refs
+                        : "hint: correct the rows; <dry_run> with <rejects FILE> saves them\n"_refs;
+  return base::plain(text + of_endpoints + hint);
 }
 
 }  // namespace braid::ops

@@ -27,8 +27,11 @@ Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource
 /// "file:line: column C, value V: reason", printable and without a line end.
 std::string bad_row_text(const Error& error);
 
+/// False for a refresh or an overwrite that commits, which would delete the rows that it skips.
+bool may_skip_rows(const Arguments& arguments);
+
 /// The error of a failed load with its other bad rows, as text or as one line of JSON.
 std::string failed_load_text(const Error& error, std::span<const Error> bad_rows, bool json,
-                             const TextOptions& style);
+                             const TextOptions& style, bool suggests_skipping);
 
 }  // namespace braid::ops

@@ -414,6 +414,17 @@ class CommandLine(FolderCase):
         self.run_braid(*refresh, "--yes")
         self.assertEqual(self.cells("MATCH (f) RETURN count(*)"), [[1]])
 
+    def test_the_advice_about_bad_rows_works_for_a_refresh(self):
+        (self.folder / "firms.csv").write_text(FIRMS)
+        self.run_braid("init", "g", "--infer", "firms.csv")
+        (self.folder / "firms.csv").write_text(FIRMS + "4,Damson,a,b\n5,Elm,c,d\n")
+        for infer in ([], ["--infer"]):
+            refresh = "load", "g", "--data", "firms.csv", "--mode", "refresh", *infer
+            self.assertRegex(self.run_braid(*refresh, status=1).stderr,
+                             "correct the rows?; --dry-run with --rejects")
+            self.run_braid(*refresh, "--dry-run", "--rejects", f"bad{len(infer)}.csv")
+            self.assertIn("Elm", (self.folder / f"bad{len(infer)}.csv").read_text())
+
     def test_an_edge_list_brings_and_takes_its_nodes(self):
         many = "".join(f"N{i},N{i + 1}\n" for i in range(20000))
         for flags, mode, more in itertools.product(([], ["--schemaless"]), ("refresh", "overwrite"),

@@ -44,6 +44,8 @@ struct Context {
   std::function<Status(std::uint64_t)> hold = [](std::uint64_t) -> Status { return Unit{}; };
   /// Optional. Receives each row that InferOptions::skip_bad_rows passes over, once.
   std::function<Status(const BadRow&)> bad_row = {};
+  /// False if the load would refuse to skip bad rows, so that no message should suggest it.
+  bool may_skip_rows = true;
 };
 
 /// As infer_schema().

@@ -67,8 +67,12 @@ class InputSurveyor {
     for (;;) {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
       if (!has_row) break;
-      if (row_.fault && !skips_bad_rows_ && !table_.is_opaque)
-        return row_.fault->with("note", "<rejects> loads the other rows"_refs);
+      if (row_.fault && !skips_bad_rows_ && !table_.is_opaque) {
+        return row_.fault->with(
+            "note", survey_.context.may_skip_rows
+                        ? "<rejects> loads the other rows"_refs
+                        : "correct the row; <dry_run> with <rejects> collects all bad rows"_refs);
+      }
       if (row_.fault && survey_.context.bad_row)
         BRAID_TRY(survey_.context.bad_row(
             {*row_.fault, table_.source, chunk.text_of(row_), source.header()}));
