@@ -166,8 +166,12 @@ class RefreshLoad::Survey {
     }
     if (!is_like_last(*row.type, labels))
       last_.kinds = &*kind_lists_.insert(kinds_of(refresh_.salt_, row)).first;
-    for (const RowKind& kind : *last_.kinds)
-      add_columns(refresh_.salt_, row, note_kind(input, kind, id));
+    for (const RowKind& kind : *last_.kinds) {
+      std::set<std::uint64_t>& columns = note_kind(input, kind, id);
+      const std::size_t known = columns.size();
+      add_columns(refresh_.salt_, row, columns);
+      if (columns.size() > known) add_column_names(refresh_.salt_, row, loaded_columns_[id]);
+    }
     BRAID_ASSIGN(Entry* const entry, enter(row.type->id, final_id_of(row), ids_by_file_[file]));
     entry->is_repeated = std::exchange(entry->kinds, last_.kinds) != nullptr;
     entry->content = content_of(row);
@@ -369,6 +373,8 @@ class RefreshLoad::Survey {
     const SuppliedValues values(refresh_.salt_, image_.schema(), type, row, suppliers);
     for (const std::string_view name : values.dropped())
       dropped_columns_.emplace(load_.rows.file_of(entry.ordinal), name);
+    if (!values.dropped().empty())
+      add_columns(refresh_.salt_, type, row, stored_columns_[load_.rows.file_of(entry.ordinal)]);
     if (values.has_kept()) {
       entry.earlier = &*id_lists_.insert(before).first;
       has_kept_values_ = true;
@@ -507,9 +513,18 @@ class RefreshLoad::Survey {
   Status report_dropped_columns() {
     if (refresh_.settings_.is_previous) return Unit{};
     for (const auto& [file, name] : dropped_columns_) {
+      const std::uint64_t id = ids_by_file_[file]->front();
+      ColumnNames added = loaded_columns_[id];
+      for (const std::uint64_t column : stored_columns_[file]) added.erase(column);
+      for (const auto& earlier : suppliers_.by_id.at(id).columns) {
+        for (const std::uint64_t column : earlier.second) added.erase(column);
+      }
+      const PlannedTable* const table = load_.table_in(file);
+      const std::string advice = table == nullptr ? "" : rename_advice(name, added, table->options);
       BRAID_TRY(load_.warn({"dropped_column",
                             "the table lacks this column or all its values now, so the values that "
-                            "it supplied are deleted",
+                            "it supplied are deleted" +
+                                advice,
                             refresh_.inputs_[file].path, 0, name}));
     }
     return Unit{};
@@ -551,6 +566,10 @@ class RefreshLoad::Survey {
   std::map<std::size_t, std::uint64_t> shared_rows_;
   /// Each with the index of its file.
   std::set<std::pair<std::size_t, std::string>> dropped_columns_;
+  /// By supplier.
+  std::map<std::uint64_t, ColumnNames> loaded_columns_;
+  /// By file: the columns of the stored rows that lose a value.
+  std::map<std::size_t, std::set<std::uint64_t>> stored_columns_;
   load::BlockBuilder remainders_;
   std::uint64_t unknown_rows_ = 0;
   bool has_kept_values_ = false;

@@ -7,7 +7,11 @@
 #include <string>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "base/util/hash.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/marks.h"
@@ -123,6 +127,31 @@ void add_columns(std::uint64_t salt, const schema::RecordType& type, const table
                  std::set<std::uint64_t>& columns) {
   for_each_column(salt, type, row,
                   [&](std::size_t /*position*/, std::uint64_t column) { columns.insert(column); });
+}
+
+void add_column_names(std::uint64_t salt, const table::RowWrite& row, ColumnNames& names) {
+  for (const auto& [index, value] : row.assigned) {
+    if (!row.type->is_schemaless) {
+      const schema::Property& property = row.type->properties[index];
+      names.try_emplace(property.id.value, property.name);
+    } else if (const auto* const properties = value.as<Value::Object>()) {
+      for (const std::string& name : properties->names)
+        names.try_emplace(table::row_mark_hash(salt, name), name);
+    }
+  }
+}
+
+std::string rename_advice(const std::string& dropped, const ColumnNames& added,
+                          const InputOptions& options) {
+  std::set<std::string> names;
+  for (const auto& column : added) names.insert(column.second);
+  // A name that an option has given is not that of a column.
+  for (const auto& pair : options.rename) names.erase(pair.second.substr(0, pair.second.find(':')));
+  if (names.empty()) return {};
+  const bool is_one = names.size() == 1;
+  return fmt::format("; if it was renamed to {}\"{}\", refresh with {} to keep them",
+                     is_one ? "" : "one of ", fmt::join(names, "\", \""),
+                     tabular::rename_hint(is_one ? *names.begin() : "COLUMN", dropped));
 }
 
 SuppliedValues::SuppliedValues(std::uint64_t salt, const schema::Schema& schema,

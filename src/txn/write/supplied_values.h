@@ -6,10 +6,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
+#include "braid/input.h"
 #include "formats/input/text_rows.h"
 #include "storage/table/change_builder.h"
 #include "txn/write/suppliers.h"
@@ -24,6 +27,13 @@ std::uint64_t content_of(const schema::RecordType& type, const table::RowImage& 
 void add_columns(std::uint64_t salt, const table::RowWrite& row, std::set<std::uint64_t>& columns);
 void add_columns(std::uint64_t salt, const schema::RecordType& type, const table::RowImage& row,
                  std::set<std::uint64_t>& columns);
+
+/// The names of properties, by their values in Supplier::columns.
+using ColumnNames = std::map<std::uint64_t, std::string>;
+void add_column_names(std::uint64_t salt, const table::RowWrite& row, ColumnNames& names);
+/// The end of the warning about a dropped column, if one of `added` may be its new name.
+std::string rename_advice(const std::string& dropped, const ColumnNames& added,
+                          const InputOptions& options);
 
 /// The suppliers of one stored row.
 struct RowSuppliers {

@@ -91,6 +91,18 @@ class Rows(RefreshCase):
         self.refresh("id,name\n1,Alder\n")
         self.assertEqual(self.rows("MATCH (f:Firm) RETURN f.city, f.summary"), [(None, "kept")])
         self.assertTrue(self.has_warning("city: the table lacks this column"))
+        self.assertFalse(self.has_warning("renamed"))
+
+    def test_a_renamed_column_is_told_the_option_that_keeps_its_values(self):
+        self.load()
+        renamed = FIRMS.replace("name", "city")
+        self.refresh(renamed)
+        self.assertTrue(self.has_warning('renamed to "city", refresh with rename={"city": "name"}'))
+        self.warned.clear()
+        self.refresh(renamed, rename={"city": "name"})
+        self.assertEqual(self.rows("MATCH (f:Firm {id: 1}) RETURN f.name, f.city"),
+                         [("Alder", None)])
+        self.assertFalse(self.has_warning("renamed"))
 
     def test_a_retry_gets_its_receipt(self):
         self.load()
