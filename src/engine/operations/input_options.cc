@@ -395,15 +395,46 @@ std::vector<LoadSource> sources_of(Call& call, const std::vector<InputFile>& fil
   return sources;
 }
 
+namespace {
+
+/// Whether the warning suggests a rename that states a type, such as 'a=a:double'.
+bool suggests_type(const LoadWarning& warning) {
+  bool is_found = false;
+  base::spell(warning.marked, [&](const base::Reference& found, std::string& /*out*/) {
+    const std::size_t colon = found.value.rfind(':');
+    if (found.name != "rename" || colon == std::string::npos) return;
+    const char first = found.value[colon + 1];
+    is_found = is_found || (first >= 'a' && first <= 'z');  // roles such as :ID are in capitals
+  });
+  return is_found;
+}
+
+/// What else the advice of a warning needs after a load that only adds rows. The outcome of that
+/// load is not known yet.
+std::string advice_for_loaded_rows(const Arguments& arguments, const LoadWarning& warning) {
+  const Operation& operation = arguments.operation();
+  const bool appends =
+      operation.name == "init" ||
+      (operation.name == "load" && arguments.text(operation.named("mode")) == "append" &&
+       !arguments.has(operation.named("dry_run")));
+  if (!appends || !suggests_type(warning)) return {};
+  return "; if the rows are already loaded, load them again with <mode merge>, or with "
+         "<mode refresh> if they have no key"_refs;
+}
+
+}  // namespace
+
 void warn_of_input(const Call& call, const LoadWarning& warning) {
+  const std::string advice = advice_for_loaded_rows(call.arguments(), warning);
   std::string place = warning.file;
   if (warning.line != 0) place += fmt::format(":{}", warning.line);
   if (!place.empty()) place += ": ";
   if (!warning.column.empty()) place += fmt::format("column {}: ", warning.column);
-  call.notify({{{"warning", "kind", "file", "line", "column"},
-                {well_formed(call.host().for_caller(warning.marked)), warning.kind,
-                 well_formed(warning.file), warning.line, well_formed(warning.column)}},
-               fmt::format("warning: {}\n", printable(place + warning.message))});
+  call.notify(
+      {{{"warning", "kind", "file", "line", "column"},
+        {well_formed(call.host().for_caller(warning.marked + advice)), warning.kind,
+         well_formed(warning.file), warning.line, well_formed(warning.column)}},
+       fmt::format("warning: {}\n", printable(place + warning.message + base::plain(advice)))});
 }
 
 }  // namespace braid::ops

@@ -40,6 +40,19 @@ class Hints(GraphCase):
     def stored(self):
         return [row[0] for row in self.query("MATCH (n:Item) RETURN properties(n) ORDER BY n.id")]
 
+    def test_a_type_for_loaded_rows_needs_a_mode(self):
+        load = "load --data t.csv --type Item --header --infer"
+        for key, mode in (("id", "merge"), ("shelf", "refresh")):
+            with self.subTest(mode):
+                shelves = ["a", "b"] if key == "id" else ["a", "a"]
+                self.write_table([key, "price"], *([each, "$1.50"] for each in shelves))
+                self.create_schemaless()
+                self.assertNotIn(b"--mode", self.start(load + " --dry-run").stderr)
+                said = self.start(load).stderr.decode()
+                self.assertRegex(said, f"--rename 'price=price:double'.* --mode {mode}")
+                self.paste(load, f"--rename 'price=price:double' --mode {mode} --yes")
+                self.assertEqual(self.stored(), [{key: each, "price": 1.5} for each in shelves])
+
     def test_rename_keeps_the_name(self):
         load = "load --data t.csv --type Item --header"
         for name in NAMES:
