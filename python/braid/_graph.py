@@ -5,6 +5,7 @@ import contextlib
 import datetime as dt
 import functools
 import json
+import numbers
 import os
 import pathlib
 import threading
@@ -39,6 +40,17 @@ def _warnings_in(notices: Iterable[str]) -> Iterator[str]:
             with contextlib.suppress(ValueError):  # a header escapes more than JSON does
                 members = json.loads(notice)
                 yield members.get("message", members["warning"])
+
+
+def _with_text_ids(fields: Options) -> Options:
+    """A command takes the key or id of a row as text."""
+    def text(word: Any) -> Any:
+        is_integer = isinstance(word, numbers.Integral) and not isinstance(word, bool)
+        return str(int(word)) if is_integer else word
+
+    return {name: list(map(text, value))
+            if name in ("node", "edge") and isinstance(value, list | tuple) else value
+            for name, value in fields.items()}
 
 
 def _result(response: Response, route: str, fields: Options) -> Any:
@@ -212,7 +224,7 @@ class Graph:
         return options
 
     def _command(self, route: str, write: Options | None, /, **fields: Any) -> Any:
-        response = self._backend.call(f"commands/{route}", given(**fields), write)
+        response = self._backend.call(f"commands/{route}", _with_text_ids(given(**fields)), write)
         return _result(response, route, fields)
 
     def command(self, name: str, /, **fields: Any) -> Any:
@@ -244,7 +256,7 @@ class Graph:
             fields.setdefault("typed_values", True)
         try:
             with _progress.of_command(route):
-                response = self._backend.call(route, fields, write, as_json=True)
+                response = self._backend.call(route, _with_text_ids(fields), write, as_json=True)
             return _result(response, route, fields)
         except errors.Error as error:
             errors.reword(error, " ".join(name.split()))
@@ -553,7 +565,7 @@ class Graph:
         body = self._command("log", None, branch=self.branch, at=self._at, limit=limit or 0)
         return [_records.commit(row) for row in body["rows"]]
 
-    def blame(self, type: str, id: str, *, edge: bool = False) -> list[Blame]:
+    def blame(self, type: str, id: str | int, *, edge: bool = False) -> list[Blame]:
         """Tells who last changed each property of a node or edge, following merges to the author.
 
         Args:

@@ -249,8 +249,8 @@ class MergeRequest(RequestSummary):
                             error=row["error"] and row["error"]["message"])
                     for row in body["checks"]])
 
-    def comment(self, text: str, *, node: tuple[str, str] | None = None,
-                edge: tuple[str, str] | None = None, **write: str | int | None) -> int:
+    def comment(self, text: str, *, node: tuple[str, str | int] | None = None,
+                edge: tuple[str, str | int] | None = None, **write: str | int | None) -> int:
         """Adds a comment, and returns its id.
 
         Args:

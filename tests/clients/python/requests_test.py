@@ -58,6 +58,17 @@ class Requests(LocalCase):
         edge = self.graph.query("MATCH ()-[k]->() RETURN k").scalar()
         self.assertIn(2020, [row.value for row in self.graph.blame("Knows", edge.id, edge=True)])
 
+    def test_an_integer_names_a_row(self) -> None:
+        self.draft.load([VALUES], "Item")
+        self.assertEqual(self.draft.blame("Item", 1), self.draft.blame("Item", "1"))
+        self.fails(braid.InvalidError, self.draft.blame, "Item", True)
+        history = self.graph.command("log", branch="draft", node=("Item", 1))
+        self.assertEqual(len(history["rows"]), 1)
+        request = self.graph.request(self.graph.open_request(self.draft, "New"))
+        self.assertEqual(request.comment("Why?", node=("Item", 1)), 1)
+        self.graph.command("branch discard", source="draft", node=["Item", 1])
+        self.fails(braid.NotFoundError, self.draft.blame, "Item", 1)
+
     def test_conflicts_and_a_pinned_merge(self) -> None:
         first, second = set_age(self.draft, 1), set_age(self.draft, 2)
         set_age(self.graph, 3)
