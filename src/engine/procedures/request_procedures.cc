@@ -251,7 +251,11 @@ Result<BoundCommand> bind_open(apoc::Routine& call, const StatementOrigin& origi
   BRAID_ASSIGN(proposal.title, text_option(settings, "title"));
   BRAID_ASSIGN(proposal.description, text_option(settings, "description"));
   return review_command(false, [proposal](Graph& graph, const WriteOptions& how) {
-    return review::open(graph, proposal, how);
+    Result<review::ReviewReceipt> opened = review::open(graph, proposal, how);
+    const std::string* const field = opened ? nullptr : opened.error().detail("field");
+    if (field == nullptr || *field != "title" || !proposal.title.empty()) return opened;
+    return Result<review::ReviewReceipt>(
+        opened.error().with("remedy", "pass {title: '...'} as the last argument"));
   });
 }
 

@@ -49,6 +49,12 @@ class CallTest(LocalCase):
         error = self.fails(braid.MergeConflictsError, values, self.graph, "cherryPick('leaf')")
         self.assertEqual(json.loads(error.details["result"])["conflicts"][0]["theirs"], 3)
 
+    def test_a_request_without_a_title_is_shown_the_option(self):
+        self.draft()
+        error = self.fails(braid.InvalidError, values, self.graph, "request.open('draft', 'main')")
+        self.assertIn("{title: '...'}", error.details["remedy"])
+        self.assertEqual(values(self.graph, "request.open('draft', 'main', {title: '...'})"), [1])
+
     def test_a_name_that_begins_like_head_is_a_name(self):
         self.draft().create_branch("HEADING")
         values(self.graph, "tag.create('v', {at: 'HEADING'})")
