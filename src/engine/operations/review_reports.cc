@@ -270,6 +270,7 @@ Value::Object review_receipt_object(Call& call, Value::Object fields, const Rece
   Receipt reported;
   reported.position = receipt.position;
   reported.key = receipt.key;
+  reported.key_valid_until_ms = receipt.key_valid_until_ms;
   reported.replayed = receipt.replayed;
   call.set_receipt(std::move(reported));
   append_fields(fields, make_fields({{"position", receipt.position.value},

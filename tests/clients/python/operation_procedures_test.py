@@ -55,6 +55,15 @@ class CallTest(LocalCase):
         self.assertIn("{title: '...'}", error.details["remedy"])
         self.assertEqual(values(self.graph, "request.open('draft', 'main', {title: '...'})"), [1])
 
+    def test_a_write_that_changes_no_branch_has_a_whole_receipt(self):
+        self.draft()
+        versions = {each.name: each.version for each in self.graph.branches()}
+        for branch, version in versions.items():
+            for call in ("kv.put('a', 'b')", f"branch.protect('{branch}')"):
+                receipt = self.graph.command("mutate", branch=branch, query=f"CALL braid.{call}")
+                self.assertEqual(receipt["version"], version)
+                self.assertIn("key_valid_until", receipt)
+
     def test_a_name_that_begins_like_head_is_a_name(self):
         self.draft().create_branch("HEADING")
         values(self.graph, "tag.create('v', {at: 'HEADING'})")

@@ -121,6 +121,9 @@ Result<StatementResult> CommandRun::execute(const BoundCommand& command) {
   if (!command.commits_batches && index_ + 1 < relation().size()) BRAID_TRY(rehearse(command));
   Result<StatementResult> done = command.run(graph_, options_);
   if (!done) return done.error().at(call().span);
+  // A write that changes no branch reports the version that the statement has read.
+  if (done->receipt.version == Version{} && head_ != nullptr)
+    done->receipt.version = head_->branch().version;
   if (done->receipt.replayed && !command.replays_rows) {
     BRAID_ASSIGN(done->returned, replayed());
     return done;
