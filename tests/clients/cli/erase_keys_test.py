@@ -197,6 +197,14 @@ class LabelsAndKeys(KeyCase):
         self.assertEqual(self.names(), ["Ann"])
         self.verify()
 
+    def test_a_file_may_have_the_key_column_of_the_plan(self):
+        self.braid("load --infer --type Person --data -", data="slug,name\ncy,Cy\ndee,Dee\n")
+        erase = "--type Person --data - --yes"
+        error = self.refused("bad_request", f"erase {erase}", data="name\nCy\n")
+        self.assertIn("id, or in slug", error["details"]["remedy"])
+        self.assertEqual(self.counts(erase, data="slug\ncy\n"), (1, 0, []))
+        self.assertEqual(self.names(), ["Ann", "Bob", "Bolt", "Dee", "Nut"])
+
     def test_deleted_rows_and_other_branches_count(self):
         self.braid("branch create side")
         self.mutate("side", "CREATE CONSTRAINT FOR (p:Product) REQUIRE p.name IS UNIQUE")

@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -16,9 +17,24 @@
 #include "engine/core/written_key.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/open_input.h"
+#include "storage/schema/load_declaration.h"
 
 namespace braid::engine {
 namespace {
+
+/// In a schemaless graph, those of the key that the load plan gives the nodes with `label`.
+std::vector<std::string> key_members(const NamedType::Version& version, std::string_view label) {
+  const schema::RecordType& type = *version.type;
+  if (type.is_schemaless && !label.empty()) {
+    const auto* const plan = schema::find_plan(version.schema->document().named, false, label);
+    const auto columns = schema::arguments_of(plan, "key");
+    return {columns.begin(), columns.end()};
+  }
+  std::vector<std::string> members;
+  members.reserve(type.key.size());
+  for (const schema::Member& member : type.key) members.push_back(key_member_name(type, member));
+  return members;
+}
 
 class RowListReader {
  public:
@@ -31,6 +47,8 @@ class RowListReader {
       BRAID_ASSIGN(const NamedType* const type, named_type(given_));
       for (const schema::Property& property : type->versions().front().type->properties)
         known.push_back(property.name);
+      for (std::string& member : key_members(type->versions().front(), given_.type))
+        known.push_back(std::move(member));
     }
     BRAID_ASSIGN(tabular::Input input, tabular::input_of(std::move(source)));
     const std::string file = input.name;
@@ -98,12 +116,12 @@ class RowListReader {
   }
 
   /// From the columns that are named like the members of the key.
-  std::optional<std::string> key_in(const schema::RecordType& type) {
+  std::optional<std::string> key_in(const schema::RecordType& type,
+                                    std::span<const std::string> members) {
     Value::Object key;
-    for (const schema::Member& member : type.key) {
-      const std::string name = key_member_name(type, member);
+    for (const std::string& name : members) {
       std::optional<std::string> text = text_in(name, &type);
-      if (!text || type.key.size() == 1) return text;
+      if (!text || members.size() == 1) return text;
       key.names.push_back(name);
       key.values.emplace_back(*std::move(text));
     }
@@ -113,18 +131,18 @@ class RowListReader {
     return json;
   }
 
-  Result<std::string> find_key(const NamedType& named) {
+  Result<std::string> find_key(const NamedType& named, const RowName& name) {
     if (auto id = text_in("@id")) return *std::move(id);
     for (const NamedType::Version& version : named.versions()) {
-      if (auto key = key_in(*version.type)) return *std::move(key);
+      if (auto key = key_in(*version.type, key_members(version, {}))) return *std::move(key);
     }
     const schema::RecordType& type = *named.versions().front().type;
     // An ordinary property named `id` could hold the key of another row.
     const bool takes_id = type.property("id") == nullptr;
     if (auto id = takes_id ? text_in("id", &type) : std::nullopt) return *std::move(id);
-    std::vector<std::string> members;
-    members.reserve(type.key.size());
-    for (const schema::Member& member : type.key) members.push_back(key_member_name(type, member));
+    const std::vector<std::string> members =
+        key_members(named.versions().front(), name.is_edge ? "" : name.type);
+    if (auto key = key_in(type, members)) return *std::move(key);
     return Error(ErrorCode::bad_request, "the row has no key")
         .with("remedy", fmt::format("give a header line, and a value in the column {}{}{}",
                                     takes_id ? "id" : "@id", members.empty() ? "" : ", or in ",
@@ -158,7 +176,7 @@ class RowListReader {
   Result<RowName> convert_row() {
     BRAID_ASSIGN(RowName name, find_type());
     BRAID_ASSIGN(const NamedType* const type, named_type(name));
-    BRAID_ASSIGN(name.id, find_key(*type));
+    BRAID_ASSIGN(name.id, find_key(*type, name));
     BRAID_TRY(type->rows_of(name.id));
     return name;
   }
