@@ -6,12 +6,36 @@ import json
 import re
 
 from reference.fields import Field, Fields, Json, Tables
-from reference.markdown import Page, code, fenced, link, sentence, table
+from reference.markdown import Page, SourceError, code, fenced, link, sentence, table
 from reference.product import Product
 
 _LINE_WIDTH = 100
 _MODES = {"READ": "It does not write to the graph.", "WRITE": "It may write.",
           "SCHEMA": "It may change the schema."}
+_INTRODUCTIONS = {
+    "algo": "These procedures run [graph algorithms](../user/queries/algorithms.md).",
+    "apoc": "These are the procedures of [APOC](../languages/apoc.md) that Braid has.",
+    "braid": "These procedures do in a statement what the commands of `braid` do. "
+             "[Branches](../user/versions/branches.md#cypher-procedures) explains how to call "
+             "them. Further guides cover [merging](../user/versions/merging.md), "
+             "[merge requests](../user/versions/merge-requests.md), "
+             "[reverts](../user/versions/undo.md), [tags](../user/versions/history.md#tags), "
+             "[schemas](../user/data/schema-changes.md), [keys and values](../user/data/kv.md), "
+             "[time series](../user/data/series.md), [work queues](../user/data/work.md), the "
+             "[broker](../user/data/broker.md), the [outbox](../user/versions/outbox.md) and "
+             "[projections](../user/versions/projections.md).",
+    "db": "These procedures describe a graph and use its indexes, under the names that Neo4j's "
+          "clients call; see [Server procedures](../languages/server-procedures.md#procedures) "
+          "and [Search](../user/queries/search.md#procedures).",
+    "dbms": "These [server procedures](../languages/server-procedures.md) describe the server and "
+            "the current user.",
+    "gds": "These procedures project graphs and run algorithms under the names of the "
+           "[Graph Data Science library](../languages/gds.md).",
+    "history": "These procedures read the [history](../user/versions/history.md#cypher-procedures) "
+               "of a graph and of its rows.",
+    "search": "These procedures [search](../user/queries/search.md#cypher) by text, by vector, or "
+              "by both.",
+    "series": "These procedures read [time series](../user/data/series.md#cypher)."}
 
 
 def _show(product: Product, kind: str) -> list[Json]:
@@ -52,12 +76,23 @@ def _index(groups: dict[str, list[Json]]) -> str:
     return table(["Group", "Names"], rows)
 
 
-def _write(page: Page, groups: dict[str, list[Json]]) -> str:
+def _command_note(routine: Json) -> str:
+    """Empty unless the procedure is derived from a command, whose result is its only column."""
+    family, _, rest = routine["name"].partition(".")
+    if family != "braid" or not routine["signature"].endswith(":: (value :: MAP)"):
+        return ""
+    words = re.sub("(?=[A-Z])", "-", rest).lower().replace(".", " ")
+    return (f"The command {link(f'braid {words}', page='commands.md')} has the meanings and types "
+            "of the options, and the members of `value`.")
+
+
+def _write(page: Page, groups: dict[str, list[Json]], introductions: dict[str, str]) -> str:
     page.add(_index(groups))
     arguments = Tables("Shared arguments", ["Argument", "Type", "Description"], ())
     columns = Tables("Shared columns", ["Column", "Type", "Description"], ())
     for title, routines in groups.items():
         page.heading(2, title)
+        page.add(introductions.get(title, ""))
         for routine in routines:
             name, returned = routine["name"], routine["returnDescription"]
             page.heading(3, name)
@@ -69,19 +104,25 @@ def _write(page: Page, groups: dict[str, list[Json]]) -> str:
             arguments.write(page, name, _fields(routine["argumentDescription"]))
             if isinstance(returned, list):
                 columns.write(page, name, _fields(returned))
+                page.add(_command_note(routine))
     return page.text()
 
 
 def write_procedures(product: Product) -> str:
-    groups = collections.defaultdict(list)
+    groups, introductions = collections.defaultdict(list), {}
     for routine in _show(product, "PROCEDURES"):
-        groups[f"The {routine['name'].partition('.')[0]} procedures"].append(routine)
+        family = routine["name"].partition(".")[0]
+        if family not in _INTRODUCTIONS:
+            raise SourceError(f"tools/reference/routines.py does not introduce {family}.*")
+        title = f"The {family} procedures"
+        groups[title].append(routine)
+        introductions[title] = _INTRODUCTIONS[family]
     return _write(Page(
         "Procedures", "`SHOW PROCEDURES`",
         "A [Cypher](../languages/cypher.md) statement runs a procedure with `CALL name(arguments) "
         "YIELD columns`. The guides explain the [algorithms](../user/queries/algorithms.md), "
         "[`gds.*`](../languages/gds.md), [APOC](../languages/apoc.md) and the "
-        "[server procedures](../languages/server-procedures.md)."), groups)
+        "[server procedures](../languages/server-procedures.md)."), groups, introductions)
 
 
 def write_functions(product: Product) -> str:
@@ -95,4 +136,4 @@ def write_functions(product: Product) -> str:
         "Functions", "`SHOW FUNCTIONS`",
         "These are the functions of [Cypher](../languages/cypher.md). The guides to "
         "[functions](../languages/cypher-functions.md) and [APOC](../languages/apoc.md) have "
-        "examples and further rules."), groups)
+        "examples and further rules."), groups, {})
