@@ -201,13 +201,14 @@ class TypeConnector {
       if (table.endpoint_columns[0].empty()) continue;
       const auto entry = dangling_.extract(table.name);
       if (entry.empty()) continue;
+      const char* const remedy =
+          survey_.context.may_skip_rows
+              ? "<rejects> loads the other edges, and <create_nodes> adds the nodes"_refs
+              : "correct them, or add the nodes with <create_nodes>"_refs;
       survey_.warn(
           "dangling_endpoints",
-          fmt::format(
-              "no node was found for {} of the values; {}", entry.mapped().first.distinct(),
-              table.options.create_nodes
-                  ? "these nodes are created"
-                  : "<rejects> loads the other edges, and <create_nodes> adds the nodes"_refs),
+          fmt::format("no node was found for {} of the values; {}", entry.mapped().first.distinct(),
+                      table.options.create_nodes ? "these nodes are created" : remedy),
           table.name, entry.mapped().second);
     }
   }
@@ -290,7 +291,9 @@ class TypeConnector {
   void check_ids(TypeSurvey& type) {
     if (!type.is_edge && !type.tables.empty() && type.id_values().has_duplicates()) {
       survey_.warn("duplicate_ids",
-                   "some nodes have the same id; <rejects> loads the first of each"_refs,
+                   survey_.context.may_skip_rows
+                       ? "some nodes have the same id; <rejects> loads the first of each"_refs
+                       : "some nodes have the same id; give each its own",
                    type.file);
     }
     for (ColumnSurvey& column : type.columns) {

@@ -373,7 +373,9 @@ class SchemaGrower {
                            property.name, schema::guess_word(property.type), cause,
                            is_key ? ", because the ids of its rows would change" : ""),
                change.column,
-               "correct the value, use <rejects>, or infer a new graph from all files"_refs)
+               survey_.context.may_skip_rows
+                   ? "correct the value, use <rejects>, or infer a new graph from all files"_refs
+                   : "correct the value, or infer a new graph from all files")
         .with("file", change.file);
   }
 
