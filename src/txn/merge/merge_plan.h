@@ -39,8 +39,8 @@ struct Decisions {
   MergeStrategy strategy = MergeStrategy::kFail;
   /// Outlives the call; may be null.
   const Resolutions* resolutions = nullptr;
-  /// A node that ours deleted, and that a resolution restores, gets its edges of theirs back.
-  bool restores_edges = false;
+  /// A node that only the other side deleted, and that a resolution keeps, gets this side's edges.
+  std::optional<Side> restores_edges = {};
 };
 
 /// Merges `source` into `target`, the head of a branch. PlannedCommit::merge is absent if there is

@@ -426,8 +426,9 @@ Result<MergePlan> Refresh::plan(const history::CommitView& target,
   BRAID_TRY(check_unchanged(target));
   BRAID_ASSIGN(const auto from, history::view_of(store_, *target.root, before_));
   BRAID_ASSIGN(const auto to, history::view_of(store_, *target.root, after_));
-  const Decisions decisions{.strategy = settings_.strategy,
-                            .restores_edges = settings_.strategy == MergeStrategy::kTheirs};
+  Decisions decisions{.strategy = settings_.strategy};
+  if (settings_.strategy == MergeStrategy::kTheirs) decisions.restores_edges = kTheirs;
+  if (settings_.strategy == MergeStrategy::kOurs) decisions.restores_edges = kOurs;
   BRAID_ASSIGN(MergePlan made, plan_replay(store_, target, from, to, {}, decisions, context));
   made.result.base.reset();
   made.result.source.reset();

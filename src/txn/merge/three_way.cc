@@ -68,7 +68,8 @@ class ThreeWay {
   }
 
   /// Nullopt if it must run again, with relaxed constraints or as a bulk merge.
-  Result<std::optional<ThreeWayResult>> run(Conflicts conflicts, bool restores_edges) {
+  Result<std::optional<ThreeWayResult>> run(Conflicts conflicts,
+                                            std::optional<Side> restores_edges) {
     const IdSupply supply{ours_.root->catalogs->next_id(), ours_.version().previous.get()};
     BRAID_ASSIGN(const MergedSchema merged,
                  merge_schemas(inputs_, changes_, relaxed_, relaxed_names_, supply, conflicts));
@@ -79,7 +80,8 @@ class ThreeWay {
     BRAID_ASSIGN(inputs_.facts, find_row_facts(sides, fact_memory));
     std::vector<table::Mark> chosen;
     const auto correct = [&](Draft& rows) -> Status {
-      if (!history_.is_merge()) return restores_edges ? restore_edges(sides, rows) : Unit{};
+      if (!history_.is_merge())
+        return restores_edges ? restore_edges(sides, *restores_edges, rows) : Unit{};
       if (overtaken_ != nullptr)
         BRAID_TRY(undo::correct_overtaken_rows(*overtaken_, sides, joined_ != nullptr, rows));
       BRAID_TRY(resolve_hidden_changes(sides, rows, conflicts));

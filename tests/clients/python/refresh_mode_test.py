@@ -213,6 +213,17 @@ class Edges(RefreshCase):
         self.refresh(FIRMS.replace("Birch", "Birch plc"), strategy="theirs")
         self.assertEqual((self.ids(), self.rows(OWNS)), ([1, 2], [(1, 2, 10, None)]))
 
+    def test_a_node_that_the_graph_keeps_has_its_edges(self):
+        self.refresh(FIRMS + "4,Damson\n")
+        self.owns("1,2,10\n2,3,5\n2,4,1\n")
+        self.set(2, "f.summary = 'checked'")
+        self.graph.execute("MATCH (f:Firm {id: 4}) CREATE (:Note {text: 'x'})-[:About]->(f)")
+        self.refresh("id,name\n1,Alder\n", strategy="ours")
+        self.assertEqual((self.ids(), self.rows(OWNS)),
+                         ([1, 2, 4], [(1, 2, 10, None), (2, 4, 1, None)]))
+        self.graph.revert(self.head())
+        self.assertEqual(len(self.rows(OWNS)), 3)
+
     def test_an_edge_list_leaves_the_nodes_that_another_one_needs(self):
         def routes(month, text, mode):
             self.load("source,target\n" + text, f"owns_{month}.csv", "Owns", mode=mode,
