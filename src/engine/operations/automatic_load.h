@@ -18,9 +18,9 @@ inline constexpr Field kAuto{
     .name = "auto",
     .placeholder = "WHAT",
     .help =
-        "infer: infer if a schemaless graph needs it; rows: the types in the rows of a single file "
-        "come before its name; tables: each <type> is the name of a table, which may stand for a "
-        "file name; repeatable"_refs,
+        "Leave a choice to Braid. With infer, it infers a plan if a schemaless graph needs one. "
+        "With rows, the types that the rows of a single file name take precedence over the file's "
+        "name. With tables, each <type> names a table as a file name would; repeatable"_refs,
     .choices = kAutoChoices,
     .repeats = true};
 

@@ -70,7 +70,7 @@ class Hints(GraphCase):
         for name in NAMES:
             with self.subTest(name):
                 (self.folder / "t.json").write_text(
-                    json.dumps({name: [{"id": "a"}], "other": [{"id": "b"}]}))
+                    json.dumps({name: [{"id": "a"}], "\uffee": [{"id": "b"}]}))  # it sorts last
                 self.create_schemaless()
                 self.paste(load, self.hint(load + " --dry-run", "--json-rows"))
                 self.assertEqual(self.stored(), [{"id": "a"}])

@@ -70,6 +70,39 @@ class LaterLoads(PlanCase):
             self.assertIsNone(self.load({"orders": "id,customer_id 12,"}, mode="merge").commit)
             self.assertEqual(self.rows("SHOW INDEXES") + self.rows("SHOW CONSTRAINTS"), [])
 
+    def test_a_row_that_a_refresh_keeps_has_one_edge_of_its_key(self):
+        paths = self.files(SHOP)
+
+        def refresh(customers, orders, **options):
+            paths[0].write_text("id,name\n" + customers.replace(" ", "\n"))
+            paths[1].write_text("id,customer_id\n" + orders.replace(" ", "\n"))
+            self.graph.load(paths, mode="refresh", **options)
+            return [tuple(row) for row in self.graph.query(BUYERS)]
+
+        for _ in self.graphs(paths):
+            self.graph.execute("MATCH (o:Order {id: 12}) CREATE (o)-[:HasCustomer]->(:Customer "
+                               "{id: 9, name: 'Zed'})")
+            kept = [(11, "Ann"), (12, "Bob"), (12, "Zed")]
+            self.assertCountEqual(refresh("1,Ann 2,Bob", "11,1", strategy="ours"), kept)
+            self.assertCountEqual(refresh("1,Ann 2,Bob", "11,1"), kept)
+            self.assertCountEqual(refresh("1,Ann 2,Bob", "11,1 12,2"), kept)
+
+    def test_a_rename_is_stored_only_for_the_tables_that_have_its_column(self):
+        tables = {"customers": "id,name 1,Ann", "products": "sku,total a,5"}
+        for _ in self.graphs(tables, rename={"total": "total:double"}):
+            self.assertEqual(self.graph.schema().count("rename("), 1)
+
+    def test_dates_in_json_stay_strings_with_a_warning_that_converts_them(self):
+        notes = self.folder / "notes.json"
+        notes.write_text('[{"id": 1, "day": "2026-03-01"}]')
+        for options, kind in (({}, "STRING"), ({"rename": {"day": "day:date"}}, "DATE")):
+            with braid.connect() as graph:
+                with self.listening():
+                    graph.load(notes, **options)
+                self.assertEqual("day:date" in self.said, not options)
+                self.assertEqual(graph.query("MATCH (n) RETURN valueType(n.day)").scalar(),
+                                 f"{kind} NOT NULL")
+
     def test_a_pipeline_that_states_the_edges_does_not_double_them(self):
         for graph in self.graphs(SHOP):
             for number in 13, 14:

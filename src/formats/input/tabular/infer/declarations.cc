@@ -45,10 +45,20 @@ const std::string& column_named(const TableSurvey& table, const std::string& nam
   return found == table.numbered_columns.end() ? name : found->second;
 }
 
+/// A rename applies to all files of a load. This tells whether it gives the type no property,
+/// because the column is in other files.
+bool is_for_other_type(const TypeSurvey& type, const std::string& target) {
+  const HeaderField field = parse_header_field(target);
+  return field.role == ColumnRole::kProperty &&
+         std::ranges::none_of(type.columns, [&](const ColumnSurvey& column) {
+           return column.field.key == field.key;
+         });
+}
+
 /// A later load may state the type of a column.
-void add_stated_types(const TableSurvey& table, Declaration& plan) {
+void add_stated_types(const TypeSurvey& type, const TableSurvey& table, Declaration& plan) {
   for (const auto& [name, target] : table.options.rename) {
-    if (parse_header_field(target).declared.empty()) continue;
+    if (parse_header_field(target).declared.empty() || is_for_other_type(type, target)) continue;
     std::string column = column_named(table, name);
     for (const auto& [word, arguments] : plan.clauses) {
       if (word == "rename" && !match_key(column).empty() &&
@@ -150,7 +160,7 @@ class DeclarationWriter {
     if (describes_table(type)) {
       if (is_first) describe_input(type, plan);
       for (const std::size_t index : type.tables) {
-        if (!is_first) add_stated_types(survey_.tables[index], plan);
+        if (!is_first) add_stated_types(type, survey_.tables[index], plan);
       }
       describe_reading(survey_, type, is_first, plan);
       return;
@@ -290,6 +300,7 @@ class DeclarationWriter {
     };
     for (const auto& [name, property] : table.options.rename) {
       const std::string& column = column_named(table, name);
+      if (is_for_other_type(type, property)) continue;
       if (counts(column) && (index == *type.tables.begin() ||
                              parse_header_field(property).role == ColumnRole::kProperty))
         declare_clause(plan, "rename", {column, property});

@@ -58,6 +58,8 @@ class SchemalessMapper final : public InputMapper {
       const auto* const clause = schema::find_clause(plan_, "column", table.header.fields[i].name);
       if (clause != nullptr && is_one_of(clause->arguments[1], {"long", "double"}))
         table.planned_numbers.insert(i);
+      if (clause != nullptr && is_one_of(clause->arguments[1], {"date", "datetime"}))
+        table.planned_times[i] = clause->arguments[1];
     }
     if (!table_.header.fields.empty() && !options_.foreign_key &&
         table.header.has_endpoints() != table_.header.has_endpoints())

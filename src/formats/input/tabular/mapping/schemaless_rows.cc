@@ -276,6 +276,19 @@ class SchemalessRows {
                    .column = name});
   }
 
+  void warn_of_time(std::size_t column, const std::string& type) {
+    const HeaderField& field = header_.fields[column];
+    if (warnings_.has("planned_type", field.column)) return;
+    warnings_.add(
+        {.kind = "planned_type",
+         .message = fmt::format("\"{}\" is a string in JSON and stays one; to store a {}, "
+                                "pass {}, and otherwise the same with :string",
+                                excerpt_of(row_.cells[column].text), type,
+                                retype_hint(field.column, field.name, type)),
+         .line = row_.line,
+         .column = field.column});
+  }
+
   Problem read_property(std::size_t column, Value& out) {
     const Cell& cell = row_.cells[column];
     if (cell.kind == Cell::Kind::kNull) return std::nullopt;
@@ -286,6 +299,8 @@ class SchemalessRows {
       return take(columnar::canonical_document(cell.value), "a value", out);
     if (cell.kind == Cell::Kind::kString) {
       if (table_.planned_numbers.contains(column)) warn_of_string(column);
+      if (const auto time = table_.planned_times.find(column); time != table_.planned_times.end())
+        warn_of_time(column, time->second);
       return read_as(column, {}, out);
     }
     if (cell.kind != Cell::Kind::kJson) return read_text(column, out);

@@ -3,6 +3,7 @@
 // Layer: input. Threads: any, each with its own chunk.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -32,6 +33,8 @@ struct SchemalessTable {
   std::set<std::size_t> declared_booleans;
   /// The members of JSON objects that the plan has as numbers.
   std::set<std::size_t> planned_numbers;
+  /// Those that it has as "date" or "datetime", with that word.
+  std::map<std::size_t, std::string> planned_times;
 };
 
 Status map_schemaless_rows(const schema::Schema& schema, const SchemalessTable& table, Chunk& chunk,
