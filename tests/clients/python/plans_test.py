@@ -103,6 +103,13 @@ class LaterLoads(PlanCase):
                 self.assertEqual(graph.query("MATCH (n) RETURN valueType(n.day)").scalar(),
                                  f"{kind} NOT NULL")
 
+    def test_only_whole_numbers_take_the_planned_type_of_integers(self):
+        with braid.connect() as graph:
+            graph.load({"T": pd.DataFrame({"id": [1], "v": [1]})})
+            graph.load({"T": pd.DataFrame({"id": [2, 3, 4], "v": [2.0, -0.0, 2.5]})})
+            values = [row[0] for row in graph.query("MATCH (n) RETURN n.v ORDER BY n.id")]
+            self.assertEqual(repr(values), "[1, 2, -0.0, 2.5]")
+
     def test_a_pipeline_that_states_the_edges_does_not_double_them(self):
         for graph in self.graphs(SHOP):
             for number in 13, 14:

@@ -110,12 +110,13 @@ class SchemalessMapper final : public InputMapper {
       ColumnProfile profile;
       profile.declare(stated, {});
       const columnar::PropertyType wanted = profile.type();
-      const auto own = columns[i].type ? columns[i].type : table_.types[i];
+      auto own = columns[i].type ? columns[i].type : table_.types[i];
       const bool fits =
           !own || own->kind == wanted.kind ||
           (columnar::is_numeric(own->kind) && columnar::is_numeric(wanted.kind)) ||
           (!columns[i].type && (wanted.kind == columnar::ScalarKind::string || stated.is_list));
       if (!fits) {
+        own->nullable = false;
         warnings.add(
             {.kind = "planned_type",
              .message = fmt::format("the plan has this column as {}, but it holds {}; values "

@@ -33,7 +33,8 @@ Value in_planned_type(const Value& number, const std::optional<columnar::Propert
   if (!type) return number;
   const double real =
       number.is<double>() ? *number.as<double>() : static_cast<double>(*number.as<std::int64_t>());
-  if (std::abs(real) > kExactMax || std::trunc(real) != real) return number;
+  if (std::abs(real) > kExactMax || std::trunc(real) != real || (real == 0 && std::signbit(real)))
+    return number;
   if (type->kind == columnar::ScalarKind::i64) return static_cast<std::int64_t>(real);
   return type->kind == columnar::ScalarKind::f64 ? Value(real) : number;
 }
