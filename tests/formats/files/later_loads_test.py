@@ -300,7 +300,7 @@ class Reading(LaterCase):
         for name, label in ("customers.csv", "Customer"), ("products.csv", "Product"):
             self.assertIn(f'{label} "7" exists already',
                           self.load({name: "id,name 7,New"}, fails=True))
-        self.assertIn('node "30" occurs twice',
+        self.assertIn('Customer "30" occurs twice',
                       self.load({"customers.csv": "id,name 30,Cy 30,Di"}, fails=True))
         self.init({"pairs.csv": "a,b,v 1,2,x 1,3,x 2,2,y 2,3,y"}, "--id-column", "a,b",
                   "--schemaless")
