@@ -327,10 +327,12 @@ double flushed_rows(const table::Image& image, TableId table) {
 }
 
 bool has_remote_fragments(const Source& source, TableId table) {
+  constexpr std::uint64_t kQuickDownloadBytes = std::uint64_t{1} << 20U;
+  if (!source.indexes.is_remote()) return false;
   const auto fragments = source.image.fragments(table);
-  if (!fragments || fragments->empty()) return false;
-  const auto size_of = [](const table::PinnedFragment& pinned) { return pinned.pin->size_bytes; };
-  return source.indexes.is_remote(*std::ranges::max_element(*fragments, {}, size_of)->pin);
+  return fragments && std::ranges::any_of(*fragments, [](const table::PinnedFragment& pinned) {
+           return pinned.pin->size_bytes > kQuickDownloadBytes;
+         });
 }
 
 }  // namespace braid::runtime

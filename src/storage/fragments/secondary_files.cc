@@ -28,10 +28,7 @@ class FragmentStore::SecondaryFiles final : public index::IndexDirectory {
                     : env::map_partly(store_.files_, path(pin, index));
   }
 
-  bool is_remote(const table::Pin& pin) const override {
-    constexpr std::uint64_t kQuickDownloadBytes = std::uint64_t{1} << 20U;
-    return pin.size_bytes > kQuickDownloadBytes && env::cache_of(store_.files_) != nullptr;
-  }
+  bool is_remote() const override { return env::cache_of(store_.files_) != nullptr; }
 
   Status write(const table::Pin& pin, std::uint64_t index, std::string_view bytes) override {
     return store_.replace_index(path(pin, index), bytes);

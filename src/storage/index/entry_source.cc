@@ -361,7 +361,7 @@ Status open_unflushed(const IndexRead& read, const LogWindow& window, const KeyR
 // update that changes the labels keeps no key. The footer of a remote fragment would cost a request
 // besides that for its index file.
 Result<bool> may_have_label(const IndexRead& read, const table::PinnedFragment& pinned) {
-  if (read.label.empty() || read.store.is_remote(*pinned.pin)) return true;
+  if (read.label.empty() || read.store.is_remote()) return true;
   BRAID_ASSIGN(const auto rows, read.image.open(pinned));
   return rows->label_counts() == nullptr || rows->label_counts()->of(read.label).rows > 0;
 }
@@ -402,10 +402,10 @@ Result<TableParts> TableParts::of(const table::Image& image, TableId table) {
 }
 
 Result<std::uint64_t> TableParts::take_counted(std::string_view label, const IndexStore& store) {
+  if (store.is_remote()) return std::uint64_t{0};
   std::atomic<std::uint64_t> total = 0;
   BRAID_TRY(env::read_together(fragments_.size(), [&](std::size_t i) -> Status {
     const table::PinnedFragment& pinned = *fragments_[i];
-    if (store.is_remote(*pinned.pin)) return Unit{};
     BRAID_ASSIGN(const auto rows, image_->open(pinned));
     if (rows->label_counts() == nullptr) return Unit{};
     const std::uint64_t count = rows->label_counts()->of(label).rows;

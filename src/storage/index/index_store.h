@@ -36,8 +36,8 @@ class IndexDirectory {
   virtual Result<std::shared_ptr<const env::MappedFile>> map(const table::Pin& pin,
                                                              std::uint64_t index,
                                                              bool is_whole) const = 0;
-  /// Whether reading the fragment and its indexes may take many requests to a back end.
-  virtual bool is_remote(const table::Pin& pin) const = 0;
+  /// Whether reading a fragment or an index file may take requests to a back end.
+  virtual bool is_remote() const = 0;
   /// Creates or replaces the file atomically.
   virtual Status write(const table::Pin& pin, std::uint64_t index, std::string_view bytes) = 0;
   /// The indexes of the fragment that have a file.
@@ -54,9 +54,7 @@ class IndexStore {
   /// Whether rebuilt files are saved. Waits for a running build. Requires: a directory.
   void set_writable(bool is_writable) BRAID_EXCLUDES(build_mutex_);
 
-  bool is_remote(const table::Pin& pin) const {
-    return directory_ != nullptr && directory_->is_remote(pin);
-  }
+  bool is_remote() const { return directory_ != nullptr && directory_->is_remote(); }
   /// The file with all entries, if it is open or stored. It needs no fragment.
   Result<std::optional<IndexFile>> stored(const table::Pin& pin, std::uint64_t index)
       BRAID_EXCLUDES(mutex_);

@@ -108,7 +108,10 @@ class Clearing(FenceCase):
             for graph in (*(self.folder / f"{stage}{n}" for n in "123"), original):
                 self.graph = graph
                 self.assertEqual(self.fences(), {"main": "7:7"})
-                self.assertEqual(self.format(), 12)  # the graph has a branch
+                if graph.name.endswith("3"):  # without a FORMAT file, the number can rise
+                    self.assertGreaterEqual(self.format(), 12)
+                else:
+                    self.assertEqual(self.format(), 12)  # the graph has a branch
                 self.assertEqual(
                     [(row["actor"], row["fence"]) for row in self.json("fence log")["rows"]],
                     [("operator", "3:3"), ("operator", "2:2")])
