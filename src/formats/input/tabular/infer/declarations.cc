@@ -51,7 +51,7 @@ bool is_for_other_type(const TypeSurvey& type, const std::string& target) {
   const HeaderField field = parse_header_field(target);
   return field.role == ColumnRole::kProperty &&
          std::ranges::none_of(type.columns, [&](const ColumnSurvey& column) {
-           return column.field.key == field.key;
+           return column.field.key == match_key(field.name);
          });
 }
 
