@@ -174,7 +174,7 @@ def load(send: Send, schema: Callable[[], str], data: Any, infer: bool | None,
     if not isinstance(fields.get("rejects", False), bool):
         raise errors.InvalidError("a load from Python writes no file of rejected rows",
                                   remedy="pass skip_bad_rows=True, and read receipt.bad_rows")
-    if type(size := fields.get("memory")) is int:  # bytes, as in max_memory
+    if isinstance(size := fields.get("memory"), int):  # bytes, as in max_memory
         fields["memory"] = f"{size >> 20}M"
     mode = fields.get("mode")
     with Inputs(bool(infer), is_refresh=mode == "refresh") as inputs:

@@ -11,7 +11,7 @@ namespace {
 
 TEST(RadixSort, OrdersAsAStableSortWhateverBitsDiffer) {
   using Item = std::pair<std::uint64_t, std::size_t>;
-  std::mt19937_64 random(1);  // NOLINT(cert-msc32-c, cert-msc51-cpp): the test is repeatable
+  std::mt19937_64 random(1);  // NOLINT(bugprone-random-generator-seed): the test is repeatable
   for (const std::uint64_t mask : {~0ULL, 0ULL, 1ULL, 1ULL << 63U, 0x0F0F'0F0F'0F0F'0F0FULL,
                                    0xAAAA'0000'0000'0001ULL, 0x7FFULL}) {
     for (const std::size_t size : {0U, 1U, 24U, 25U, 5'000U}) {

@@ -68,7 +68,8 @@ class MarkedText {
   explicit(false) MarkedText(std::string text) : text_(std::move(text)) {}
   explicit(false) MarkedText(const char* text) : text_(text) {}
   explicit(false) MarkedText(MarkedView text) : text_(text.text_) {}
-  explicit(false) operator MarkedView() const { return text_; }
+  // NOLINTNEXTLINE(google-explicit-constructor): it converts as a string does to a view
+  operator MarkedView() const { return text_; }
 
   bool empty() const { return text_.empty(); }
   MarkedText& operator+=(MarkedView more) {

@@ -146,8 +146,9 @@ class SchemalessRows {
       if (space.starts_with('~') && cells.text(i).starts_with(space)) return false;
     }
     std::optional<table::CellColumn> ids = cells.as_ids(space.empty() ? "" : space + ':');
-    if (ids) out = *std::move(ids);
-    return ids.has_value();
+    if (!ids) return false;
+    out = *std::move(ids);
+    return true;
   }
 
   bool keeps_cells(std::size_t column, const table::CellColumn& cells) const {
