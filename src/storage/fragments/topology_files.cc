@@ -146,9 +146,9 @@ bool FragmentStore::store_topologies(const table::Image& image, const TopologyOp
   }
   {
     const env::Lock lock(mutex_);
-    const auto& others = built_topologies_;
+    const auto* const others = &built_topologies_;  // the analysis sees no lock in a lambda
     std::erase_if(missing, [&](const MissingTopology& type) {
-      return options.gives_way && others.contains(type.key.identity.low);
+      return options.gives_way && others->contains(type.key.identity.low);
     });
     for (const MissingTopology& type : missing) built_topologies_.insert(type.key.identity.low);
   }
