@@ -104,7 +104,7 @@ class Column:
                 read()
                 across.clear()
                 traffic = self.site.measure(read_across_packing)
-        return (f"Slowest read {max(across) * 1000:.0f} ms (otherwise {max(before) * 1000:.0f} ms), "
+        return (f"Slowest read {max(across) * 1000:.0f} ms (usually {max(before) * 1000:.0f} ms), "
                 f"{megabytes(traffic.down)}"), traffic
 
     def bolt(self) -> Result:
