@@ -2,6 +2,7 @@
 """Drivers stay with a server that works or waits, and leave one that hangs."""
 
 import concurrent.futures
+import os
 import pathlib
 import signal
 import socket
@@ -82,6 +83,8 @@ class HungWriter(DriverCase):
         self.driver.execute_query("CREATE (:P {k: 1})", database_="shop")
         writer.process.send_signal(signal.SIGSTOP)
         try:
+            # The signal does not stop all threads at once.
+            os.waitid(os.P_PID, writer.process.pid, os.WSTOPPED | os.WNOWAIT)
             self.driver.execute_query("CREATE (:P {k: 2})", database_="shop")
             table = self.connect(reader).call("ROUTE", {}, [], {"db": "shop"})["rt"]["servers"]
             self.assertEqual([role["addresses"] for role in table],
