@@ -175,7 +175,7 @@ def load(send: Send, schema: Callable[[], str], data: Any, infer: bool | None,
         raise errors.InvalidError("a load from Python writes no file of rejected rows",
                                   remedy="pass skip_bad_rows=True, and read receipt.bad_rows")
     if isinstance(size := fields.get("memory"), int):  # bytes, as in max_memory
-        fields["memory"] = f"{size >> 20}M"
+        fields["memory"] = f"{size >> 20}M" if size >= 64 << 20 else str(size)  # an error cites it
     mode = fields.get("mode")
     with Inputs(bool(infer), is_refresh=mode == "refresh") as inputs:
         inputs.add(data, settings)

@@ -92,6 +92,13 @@ class LaterLoads(PlanCase):
         for _ in self.graphs(tables, rename={"total": "total:double"}):
             self.assertEqual(self.graph.schema().count("rename("), 1)
 
+    def test_memory_may_be_a_number_of_bytes(self):
+        paths = self.files({"customers": "id,name 1,Ann"})
+        with braid.connect() as graph:
+            with self.assertRaisesRegex(braid.InvalidError, '"1000" is not a size'):
+                graph.load(paths, memory=1000)
+            self.assertEqual(graph.load(paths, memory=64 << 20).nodes_inserted, 1)
+
     def test_dates_in_json_stay_strings_with_a_warning_that_converts_them(self):
         notes = self.folder / "notes.json"
         notes.write_text('[{"id": 1, "day": "2026-03-01"}]')
