@@ -34,7 +34,7 @@ enum class DateOrder : std::uint8_t { kDetect, kDayFirst, kMonthFirst };
 
 /// What an integer means in a Date or DateTime property.
 enum class TimeUnit : std::uint8_t {
-  kDefault,  ///< days or milliseconds since 1970, with a warning if that is implausible
+  kDefault,  ///< days or milliseconds since 1970; an implausible time is refused
   kDays,
   kSeconds,
   kMilliseconds,
@@ -57,6 +57,9 @@ enum class OuterSpaces : std::uint8_t {
   kKeep,
 };
 
+/// What happens to rows that may not be data.
+enum class RowChoice : std::uint8_t { kDetect, kKeep, kSkip };
+
 /// How values are spelled.
 struct ValueOptions {
   /// '.' or ','; 0: detect.
@@ -71,8 +74,10 @@ struct ValueOptions {
   char list_delimiter = ';';
   IdStyle ids = IdStyle::kDefault;
   OuterSpaces spaces = OuterSpaces::kDefault;
-  /// The currency of amounts, such as "$" or "EUR", or "%". Another gets a warning. Empty: detect.
+  /// The currency of amounts, such as "$" or "EUR", or "%". Another is refused. Empty: detect.
   std::string unit = {};
+  /// The first of the 100 years that a two-digit year can mean. 0: such a year is refused.
+  std::uint16_t years_from = 0;
 };
 
 /// The layout of a CSV file. What is not set is detected.
@@ -125,6 +130,12 @@ struct InputOptions {
   std::string directory = {};
   /// The load has all data files of the source's own directory.
   bool is_listed = false;
+  /// For a row that is labelled as a total. kDetect skips it if it holds the sums of its columns.
+  RowChoice total_row = RowChoice::kDetect;
+  /// For the rows of a sheet that follow the first gap in its table.
+  RowChoice after_gap = RowChoice::kDetect;
+  /// Leaves out the hyperedges of a graph file, which otherwise fail the load.
+  bool skip_hyperedges = false;
 };
 
 }  // namespace braid

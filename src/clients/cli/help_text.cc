@@ -46,8 +46,10 @@ constexpr HelpGroup kOptionGroups[] = {
      "type from_column to_column from_type to_type create_nodes foreign_key skip_dangling "
      "reference id_column rename skip_column"},
     {"File layout",
-     "input_format table json_rows delimiter quotes encoding header no_header skip_lines columns"},
-    {"Values", "spaces decimal_mark date_order time_unit truncate_times null list_delimiter ids"},
+     "input_format table json_rows delimiter quotes encoding header no_header skip_lines columns "
+     "total_row after_gap skip_hyperedges"},
+    {"Values",
+     "spaces decimal_mark date_order years_from time_unit truncate_times null list_delimiter ids"},
     {"Refresh", "strategy previous source"},
     {"RDF", "base rdf_graph"},
     {"Commit", "branch from if_commit if_version fence idempotency_key as purpose"},

@@ -17,7 +17,7 @@ namespace {
 
 /// How the rows of any input become nodes or edges.
 shape::Fields row_option_fields() {
-  using shape::choice, shape::flag, shape::list, shape::text;
+  using shape::choice, shape::flag, shape::integer, shape::list, shape::text;
   return {text("type", "The node or edge type of all rows"),
           text("from_column", "The column with an edge's source"),
           text("to_column", "The column with an edge's target"),
@@ -32,6 +32,7 @@ shape::Fields row_option_fields() {
           choice("decimal_mark", {".", ","}, "The decimal mark; detected by default"),
           choice("date_order", {"detect", "dmy", "mdy"},
                  "Whether the day or the month is first in 01/02/2026"),
+          integer("years_from", "The first of the 100 years that a two-digit year can mean"),
           flag("truncate_times", "Drop the part of a time that its property cannot hold"),
           choice("time_unit", {"default", "days", "s", "ms", "us", "ns", "digits"},
                  "The unit of an integer in a Date or DateTime; digits is YYYYMMDD"),
@@ -55,6 +56,9 @@ shape::Fields format_option_fields() {
           text("table", "The table of a database, the sheet of a workbook, or nodes or edges"),
           flag("quotes", "Whether double quotes enclose CSV fields"),
           integer("skip_lines", "The number of lines or rows above the header"),
+          choice("total_row", {"keep", "skip"}, "For a row of totals; detected by default"),
+          choice("after_gap", {"keep", "skip"}, "For the rows of a sheet after a gap in its table"),
+          flag("skip_hyperedges", "Leave out the hyperedges of a graph file"),
           choice("spaces", {"trim", "keep"}, "For spaces around an unquoted CSV field")};
 }
 

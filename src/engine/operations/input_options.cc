@@ -38,6 +38,7 @@ constexpr TimeUnit kTimeUnits[] = {TimeUnit::kDays,         TimeUnit::kSeconds,
                                    TimeUnit::kMilliseconds, TimeUnit::kMicroseconds,
                                    TimeUnit::kNanoseconds,  TimeUnit::kDigits};
 constexpr DateOrder kDateOrders[] = {DateOrder::kDayFirst, DateOrder::kMonthFirst};
+constexpr RowChoice kRowChoices[] = {RowChoice::kKeep, RowChoice::kSkip};
 
 template <class T, std::size_t N>
 T chosen(const std::string_view (&names)[N], const T (&values)[N], std::string_view name) {
@@ -98,6 +99,10 @@ std::string check_line_count(std::string_view text) {
   return count_of(text).value_or(UINT64_MAX) <= UINT32_MAX
              ? ""
              : fmt::format("\"{}\" is not a number of lines", text);
+}
+
+std::string check_first_year(std::string_view text) {
+  return schema::first_year_of(text) != 0 ? "" : "specify a year from 1000 to 9900, such as 1930";
 }
 
 std::vector<std::string> column_names_of(std::string_view text) {
@@ -232,6 +237,24 @@ constexpr InputSetting kInputSettings[] = {
      }},
     {{.name = "columns", .placeholder = "A,B,...", .help = "The names of the CSV columns"},
      [](InputOptions& in, const std::string& text) { in.csv.columns = column_names_of(text); }},
+    {{.name = "total_row",
+      .placeholder = "ACTION",
+      .help = "What to do with a row of totals (default: skip it if it holds the sums)",
+      .choices = schema::kRowChoiceWords},
+     [](InputOptions& in, const std::string& text) {
+       in.total_row = chosen(schema::kRowChoiceWords, kRowChoices, text);
+     }},
+    {{.name = "after_gap",
+      .placeholder = "ACTION",
+      .help = "What to do with the rows of a sheet that follow a gap in its table",
+      .choices = schema::kRowChoiceWords},
+     [](InputOptions& in, const std::string& text) {
+       in.after_gap = chosen(schema::kRowChoiceWords, kRowChoices, text);
+     }},
+    {{.name = "skip_hyperedges",
+      .type = FieldType::kFlag,
+      .help = "Leave out the hyperedges of a graph file"},
+     [](InputOptions& in, const std::string&) { in.skip_hyperedges = true; }},
     {{.name = "spaces",
       .placeholder = "ACTION",
       .help = "What to do with spaces around an unquoted CSV field (default: trim and warn)",
@@ -250,6 +273,14 @@ constexpr InputSetting kInputSettings[] = {
       .choices = schema::kDateOrderWords},
      [](InputOptions& in, const std::string& text) {
        in.values.date_order = chosen(schema::kDateOrderWords, kDateOrders, text);
+     }},
+    {{.name = "years_from",
+      .type = FieldType::kInteger,
+      .placeholder = "YEAR",
+      .help = "The first of the 100 years that a two-digit year can mean, such as 1930",
+      .check = check_first_year},
+     [](InputOptions& in, const std::string& text) {
+       in.values.years_from = schema::first_year_of(text);
      }},
     {{.name = "time_unit",
       .placeholder = "UNIT",

@@ -80,6 +80,14 @@ Refused settle_date_order(WrittenTime& time, const ValueContext& context) {
 
 Refused read_written_time(WrittenTime time, ScalarKind kind, const ValueContext& context,
                           Value& out) {
+  if (time.has_short_year) {
+    const int first = context.options.years_from;
+    if (first == 0) {
+      return Refusal{.message = "the year has two digits, so its century is unknown",
+                     .remedy = "give the earliest possible year, as in <years_from 1930>"_refs};
+    }
+    time.year = first + (time.year % 100 - first % 100 + 100) % 100;
+  }
   if (time.local_separator != 0) {
     if (Refused refused = settle_date_order(time, context)) return refused;
   }
@@ -174,16 +182,7 @@ Refused read_time(std::string_view text, ScalarKind kind, const ValueContext& co
   if (base::is_digits(whole.substr(whole.starts_with('-') ? 1 : 0)) &&
       (fraction.empty() || base::is_digits(fraction)))
     return read_time_number(whole, fraction, kind, context, out);
-  if (const auto written = split_time(text)) {
-    Refused refused = read_written_time(*written, kind, context, out);
-    if (!refused && written->has_short_year) {
-      context.warn("short_year", [&] {
-        return how_time_was_read(text, out) +
-               ": two-digit years mean 1969 to 2068; write four digits for other years";
-      });
-    }
-    return refused;
-  }
+  if (const auto written = split_time(text)) return read_written_time(*written, kind, context, out);
   // Only years with a sign remain.
   if (kind == ScalarKind::date) {
     const auto date = columnar::parse_date(text);

@@ -49,6 +49,8 @@ constexpr ClauseForm kClauseForms[] = {
     {"from", "COLUMN, TYPE", false, true},
     {"to", "COLUMN, TYPE", false, true},
     {"create_nodes", "", false, true},
+    {"undirected", "", false, true, {}, Use::kNote},
+    {"skip_hyperedges", "", false, {}, {}, Use::kPreference},
     {"match", "COLUMN..."},
     {"reference", "EDGE, TYPE, COLUMN...", true, false},
     {"target", "EDGE, COLUMN", true, false, {}, Use::kTarget},
@@ -65,6 +67,8 @@ constexpr ClauseForm kClauseForms[] = {
     {"skip_lines", "NUMBER", false, {}, {}, Use::kPreference},
     {"header", "COLUMN...", false, {}, {}, Use::kPreference},
     {"no_header", "", false, {}, {}, Use::kPreference},
+    {"total_row", "ACTION", false, {}, kRowChoiceWords},
+    {"after_gap", "ACTION", false, {}, kRowChoiceWords},
     {"columns", "COLUMN..."},
     {"rename", "COLUMN, PROPERTY", true},
     {"skip", "COLUMN", true},
@@ -72,9 +76,11 @@ constexpr ClauseForm kClauseForms[] = {
     {"list_delimiter", "CHARACTER"},
     {"time_unit", "UNIT", false, {}, kTimeUnitWords},
     {"date_order", "ORDER", false, {}, kDateOrderWords},
+    {"years_from", "YEAR"},
     {"truncate_times", "", false, {}, {}, Use::kPreference},
     {"decimal_mark", "CHARACTER", false, {}, std::span(kSpellingWords).first(2), Use::kPreference},
     {"spelling", "COLUMN, MARK_OR_ORDER", true, {}, kSpellingWords, Use::kPreference},
+    {"unit", "COLUMN, UNIT", true},
     {"options", "FILE...", true, {}, {}, Use::kPreference},
     {"column", "COLUMN, TYPE", true, {}, kColumnTypeWords},
     {"inferred", "", false, {}, {}, Use::kNote},
@@ -189,6 +195,15 @@ NamedList plan_of(const Schema& schema) {
   return plan;
 }
 
+bool is_undirected(const Schema& schema, std::string_view edge_type) {
+  return find_clause(find_plan(schema.document().named, true, edge_type), "undirected") != nullptr;
+}
+
+std::uint16_t first_year_of(std::string_view text) {
+  if (text.size() != 4 || !base::is_digits(text) || text < "1000" || text > "9900") return 0;
+  return static_cast<std::uint16_t>(std::stoi(std::string(text)));
+}
+
 std::string problem_of(const LoadClause& clause, bool is_edge) {
   const auto applies = [&](const ClauseForm& form) {
     return form.is_of_edges.value_or(is_edge) == is_edge;
@@ -211,6 +226,8 @@ std::string problem_of(const LoadClause& clause, bool is_edge) {
     return least == 0 ? clause.word + " takes no arguments"
                       : fmt::format("write {}({})", form->word, form->arguments);
   if (clause.word == "options") return problem_of_options(clause);
+  if (clause.word == "years_from" && first_year_of(given[0]) == 0)
+    return "years_from takes a year from 1000 to 9900";
   if (form->choices.empty() || std::ranges::count(form->choices, given.back()) > 0) return {};
   return fmt::format("{} takes one of {}", form->word, fmt::join(form->choices, ", "));
 }

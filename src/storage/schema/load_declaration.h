@@ -21,6 +21,8 @@ inline constexpr std::string_view kPlanEndpoints[] = {"@src", "@dst"};
 /// The arguments of `time_unit` and `date_order`, in the order of their enumerations from 1.
 inline constexpr std::string_view kTimeUnitWords[] = {"days", "s", "ms", "us", "ns", "digits"};
 inline constexpr std::string_view kDateOrderWords[] = {"dmy", "mdy"};
+/// The same for `total_row` and `after_gap`.
+inline constexpr std::string_view kRowChoiceWords[] = {"keep", "skip"};
 /// In `guessed`, a String that was chosen because the column had no value.
 inline constexpr std::string_view kEmptyGuess = "empty";
 /// The same if it had cells such as "" and NA, which are stored, and for a list without elements.
@@ -31,6 +33,10 @@ inline constexpr std::string_view kEmptyListsGuess = "[]";
 NamedDeclaration load_declaration(bool is_edge, const std::string& label);
 const NamedDeclaration* find_plan(const NamedList& list, bool is_edge, std::string_view label);
 NamedList plan_of(const Schema& schema);
+/// Whether the plan says that the edges of this type have no direction. Each is stored once.
+bool is_undirected(const Schema& schema, std::string_view edge_type);
+/// The argument of `years_from`; 0 unless it is a year from 1000 to 9900.
+std::uint16_t first_year_of(std::string_view text);
 
 /// Why the clause is not valid for nodes or edges; empty if it is.
 std::string problem_of(const LoadClause& clause, bool is_edge);

@@ -53,6 +53,12 @@ std::string encode_input_options(const InputOptions& input) {
     out.bytes(columns);
     out.bytes(type);
   }
+  if (input.values.years_from != 0 || input.total_row != RowChoice::kDetect ||
+      input.after_gap != RowChoice::kDetect || input.skip_hyperedges) {
+    out.u32(UINT32_MAX);  // begins none of the parts above
+    out.u32(input.values.years_from);
+    bytes(input.total_row, input.after_gap, input.skip_hyperedges);
+  }
   return std::move(out).take();
 }
 

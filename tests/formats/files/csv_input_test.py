@@ -201,7 +201,7 @@ class Values(CsvCase):
         self.check("day", {"01/02/2026": "2026-01-02", "01/13/2026": "2026-01-13"})
         self.check("day", {"01/02/2026": "2026-02-01"}, "--date-order dmy")
         self.check("day", {"01.02.2026": "2026-02-01"}, warning="--date-order")
-        self.check("day", {"1/31/69": "1969-01-31", "1/31/68": "2068-01-31"}, warning="two-digit")
+        self.check("day", {"1/31/69": "1969-01-31", "1/31/68": "2068-01-31"}, "--years-from 1969")
         self.check("day", {"2026-01-31T23:00-05:00": "2026-01-31"}, "--truncate-times")
 
     def test_times(self):

@@ -133,7 +133,7 @@ std::vector<Field> file_options() {
   std::vector<Field> kept;
   for (const std::string_view name :
        {"input_format", "delimiter", "encoding", "header", "no_header", "skip_lines", "columns",
-        "decimal_mark", "date_order", "time_unit", "truncate_times", "null"})
+        "decimal_mark", "date_order", "years_from", "time_unit", "truncate_times", "null"})
     kept.push_back(*std::ranges::find(input_fields(), name, &Field::name));
   return kept;
 }

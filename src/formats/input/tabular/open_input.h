@@ -39,6 +39,8 @@ struct Reading {
   char decimal_mark = 0;
   /// The argument of `spelling`, by the match key of the column.
   std::map<std::string, std::string> spellings = {};
+  /// The same for `unit`.
+  std::map<std::string, std::string> units = {};
   /// Set if ValueOptions::date_order comes from the plan.
   DateOrder date_order = DateOrder::kDetect;
   /// The files of the type have different decimal marks, and the plan does not know this one.

@@ -28,6 +28,8 @@ struct TableInfo {
   /// As the file declares them. Names are spelled as in `name` and Column::name.
   std::vector<std::string> primary_key = {};
   std::vector<ForeignKey> foreign_keys = {};
+  /// Of a table of edges: the file says that none of them has a direction.
+  bool is_undirected = false;
 };
 
 class TableSet {

@@ -22,6 +22,17 @@ void describe_values(const ValueOptions& values, schema::NamedDeclaration& plan)
     declare_clause(plan, "spaces", {values.spaces == OuterSpaces::kKeep ? "keep" : "trim"});
 }
 
+/// Any load may be the first to need these options.
+void describe_choices(const InputOptions& options, schema::NamedDeclaration& plan) {
+  if (options.values.years_from != 0)
+    declare_clause(plan, "years_from", {std::to_string(options.values.years_from)});
+  if (const auto choice = static_cast<std::size_t>(options.total_row))
+    declare_clause(plan, "total_row", {std::string(schema::kRowChoiceWords[choice - 1])});
+  if (const auto choice = static_cast<std::size_t>(options.after_gap))
+    declare_clause(plan, "after_gap", {std::string(schema::kRowChoiceWords[choice - 1])});
+  if (options.skip_hyperedges) declare_clause(plan, "skip_hyperedges");
+}
+
 void describe_header(const TableSurvey& table, schema::NamedDeclaration& plan) {
   const CsvOptions& given = table.options.csv;
   const CsvOptions& found = table.found.csv;
@@ -258,6 +269,7 @@ void describe_reading(const Survey& survey, const TypeSurvey& type, bool is_firs
     describe_values(table.options.values, plan);
     describe_layout(table, plan);
   }
+  for (const std::size_t index : type.tables) describe_choices(survey.tables[index].options, plan);
   describe_encoding(table, plan);
   is_first ? describe_first_files(survey, type, plan) : describe_later_files(survey, type, plan);
 }

@@ -208,7 +208,7 @@ void adopt_word(const std::string_view (&words)[N], const std::string& word, Enu
   if (option == Enum{}) option = static_cast<Enum>(std::ranges::find(words, word) - words + 1);
 }
 
-/// Both return whether the clause is one of theirs.
+/// These three return whether the clause is one of theirs.
 bool add_value_option(const schema::LoadClause& clause, ValueOptions& values) {
   const auto& [word, arguments] = clause;
   if (word == "null") values.null_values.push_back(arguments[0]);
@@ -216,11 +216,21 @@ bool add_value_option(const schema::LoadClause& clause, ValueOptions& values) {
     values.list_delimiter = arguments[0].front();
   if (word == "time_unit") adopt_word(schema::kTimeUnitWords, arguments[0], values.time_unit);
   if (word == "date_order") adopt_word(schema::kDateOrderWords, arguments[0], values.date_order);
+  if (word == "years_from" && values.years_from == 0)
+    values.years_from = schema::first_year_of(arguments[0]);
   if (word == "truncate_times") values.truncate_times = true;
   if (word == "spaces" && values.spaces == OuterSpaces::kDefault)
     values.spaces = arguments[0] == "keep" ? OuterSpaces::kKeep : OuterSpaces::kTrim;
-  return is_one_of(
-      word, {"null", "list_delimiter", "time_unit", "date_order", "truncate_times", "spaces"});
+  return is_one_of(word, {"null", "list_delimiter", "time_unit", "date_order", "years_from",
+                          "truncate_times", "spaces"});
+}
+
+bool add_row_option(const schema::LoadClause& clause, InputOptions& options) {
+  const auto& [word, arguments] = clause;
+  if (word == "total_row") adopt_word(schema::kRowChoiceWords, arguments[0], options.total_row);
+  if (word == "after_gap") adopt_word(schema::kRowChoiceWords, arguments[0], options.after_gap);
+  if (word == "skip_hyperedges") options.skip_hyperedges = true;
+  return is_one_of(word, {"total_row", "after_gap", "skip_hyperedges"});
 }
 
 bool add_planned_layout(const schema::LoadClause& clause, Reading& planned) {
@@ -237,6 +247,7 @@ bool add_planned_layout(const schema::LoadClause& clause, Reading& planned) {
   if (word == "columns") planned.csv.columns = arguments;
   if (word == "decimal_mark") planned.decimal_mark = arguments[0].front();
   if (word == "spelling") planned.spellings[match_key(arguments[0])] = arguments[1];
+  if (word == "unit") planned.units[match_key(arguments[0])] = arguments[1];
   if (word == "rename") planned.rename.emplace_back(arguments[0], arguments[1]);
   if (word == "column") planned.typed_columns.push_back(arguments[0]);
   return is_one_of(
@@ -372,8 +383,9 @@ bool InputPlan::add_reading(Input& input) const {
   const std::vector<schema::LoadClause> clauses = plan_of_file(*plan, input.name).clauses;
   for (const schema::LoadClause& clause : clauses) {
     if (clause.word == "null" && has_nulls) continue;
-    const bool is_used =
-        add_value_option(clause, input.options.values) || add_planned_layout(clause, input.planned);
+    const bool is_used = add_value_option(clause, input.options.values) ||
+                         add_row_option(clause, input.options) ||
+                         add_planned_layout(clause, input.planned);
     has_any = has_any || is_used;
   }
   if (!has_order) input.planned.date_order = input.options.values.date_order;
