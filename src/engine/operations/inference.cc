@@ -76,7 +76,7 @@ void drop_undeclared_foreign_keys(const schema::Schema& schema, const std::vecto
         tabular::find_edge_table(schema, options.type, options.from_type, options.to_type) !=
             nullptr)
       return false;
-    proposal.warnings.push_back(load::published(
+    proposal.warnings.push_back(*load::published(
         {"not_a_foreign_key",
          "the column gives no edges, because the schema lacks \"edge " + options.type + ": " +
              options.from_type + " -> " + options.to_type + '"',

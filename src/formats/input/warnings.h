@@ -13,6 +13,7 @@
 
 #include "base/util/references.h"
 #include "braid/load_types.h"
+#include "braid/result.h"
 
 namespace braid::load {
 
@@ -44,10 +45,7 @@ class Warnings {
   std::vector<Warning> all_;
 };
 
-inline LoadWarning published(Warning warning) {
-  return {std::move(warning.kind),   base::plain(warning.message),
-          std::move(warning.file),   warning.line,
-          std::move(warning.column), base::with_marker(warning.message, base::kMarker)};
-}
+/// Fails if the warning is a doubt (base/util/warning_codes.h).
+Result<LoadWarning> published(Warning warning);
 
 }  // namespace braid::load

@@ -278,11 +278,13 @@ Status Refresh::restore_base(const history::CommitView& target,
     BRAID_TRY(adopt_schema(target.version().catalog));
   }
   if (!options_.warn || settings_.previous) return Unit{};
+  const load::Warning unknown{
+      "unknown_source",
+      "Braid no longer knows what some earlier loads supplied, so it deletes none of their "
+      "rows, and values that differ conflict; <previous> names the earlier files"_refs};
+  BRAID_ASSIGN(const LoadWarning warning, load::published(unknown));
   return write::call_out("warn", [&]() -> Status {
-    options_.warn(load::published(
-        {"unknown_source",
-         "Braid no longer knows what some earlier loads supplied, so it deletes none of their "
-         "rows, and values that differ conflict; <previous> names the earlier files"_refs}));
+    options_.warn(warning);
     return Unit{};
   });
 }

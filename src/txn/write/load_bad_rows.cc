@@ -113,9 +113,10 @@ void BadRows::report() const {
 }
 
 Status BadRows::warn(const load::Warning& warning) const {
+  BRAID_ASSIGN(const LoadWarning published, load::published(warning));
   if (!options_.warn) return Unit{};
   return call_out("warn", [&]() -> Status {
-    options_.warn(load::published(warning));
+    options_.warn(published);
     return Unit{};
   });
 }

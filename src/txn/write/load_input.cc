@@ -365,12 +365,8 @@ class SourceReader {
 
   Status warn(load::Warning warning) {
     if (warning.file.empty()) warning.file = name_;
-    if (!target_.options.warn || !reported_[is_in_set_ ? warning.file : ""].add(warning))
-      return Unit{};
-    return call_out("warn", [&]() -> Status {
-      target_.options.warn(load::published(warning));
-      return Unit{};
-    });
+    if (!reported_[is_in_set_ ? warning.file : ""].add(warning)) return Unit{};
+    return target_.bad_rows.warn(warning);
   }
 
   const LoadTarget& target_;

@@ -181,7 +181,8 @@ Status read_source(LoadSource source, tabular::InputOpener& opener, const FileOp
   return write::call_out("on_warning", [&]() -> Status {
     for (load::Warning warning : warnings.all()) {
       warning.file = name;
-      if (options.on_warning) options.on_warning(load::published(std::move(warning)));
+      BRAID_ASSIGN(const LoadWarning published, load::published(std::move(warning)));
+      if (options.on_warning) options.on_warning(published);
     }
     return Unit{};
   });

@@ -256,10 +256,12 @@ Result<SchemaProposal> run_passes(std::size_t count, const SourceOpener& open,
     BRAID_TRY(decide(survey, context.stored));
     if (std::exchange(revisions.is_pending, false)) continue;
     keep_settled_warnings(survey);
-    for (const load::Warning& each : survey.warnings)
-      survey.proposal.warnings.push_back(load::published(each));
-    for (const load::Warning& each : survey.input_warnings)
-      survey.proposal.input_warnings.push_back(load::published(each));
+    for (const load::Warning& each : survey.warnings) {
+      BRAID_ASSIGN(survey.proposal.warnings.emplace_back(), load::published(each));
+    }
+    for (const load::Warning& each : survey.input_warnings) {
+      BRAID_ASSIGN(survey.proposal.input_warnings.emplace_back(), load::published(each));
+    }
     return std::move(survey.proposal);
   }
   return Error(ErrorCode::bad_request, "cannot decide how to read the files")

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/warnings.h"
+
+#include "base/util/warnings.h"
+
+namespace braid::load {
+
+Result<LoadWarning> published(Warning warning) {
+  if (const Status admitted = base::admit_warning(warning.kind, warning.message); !admitted) {
+    Error error = admitted.error();
+    if (!warning.column.empty())
+      error = error.prefixed("column " + warning.column).with("field", warning.column);
+    if (warning.file.empty()) return error;
+    error = error.with("file", warning.file);
+    if (warning.line == 0) return error.prefixed(warning.file);
+    return error.prefixed(warning.file + ':' + std::to_string(warning.line))
+        .with("line", warning.line);
+  }
+  return LoadWarning{std::move(warning.kind),   base::plain(warning.message),
+                     std::move(warning.file),   warning.line,
+                     std::move(warning.column), base::with_marker(warning.message, base::kMarker)};
+}
+
+}  // namespace braid::load
