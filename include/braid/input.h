@@ -136,6 +136,8 @@ struct InputOptions {
   RowChoice after_gap = RowChoice::kDetect;
   /// Leaves out the hyperedges of a graph file, which otherwise fail the load.
   bool skip_hyperedges = false;
+  /// Whether the edges have no direction, which the plan stores. Not set: as a graph file says.
+  std::optional<bool> is_undirected = {};
 };
 
 }  // namespace braid

@@ -44,7 +44,7 @@ constexpr HelpGroup kOtherCommands[] = {
 constexpr HelpGroup kOptionGroups[] = {
     {"Nodes, edges and columns",
      "type from_column to_column from_type to_type create_nodes foreign_key skip_dangling "
-     "reference id_column rename skip_column"},
+     "undirected reference id_column rename skip_column"},
     {"File layout",
      "input_format table json_rows delimiter quotes encoding header no_header skip_lines columns "
      "total_row after_gap skip_hyperedges"},

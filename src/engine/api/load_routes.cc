@@ -28,6 +28,7 @@ shape::Fields row_option_fields() {
           list(text("rename", "COLUMN=PROPERTY")),
           list(text("skip", "A column that is not loaded")),
           flag("create_nodes", "Create missing endpoints"),
+          choice("undirected", {"yes", "no"}, "Whether the edges have no direction"),
           text("list_delimiter", "Separates the elements of a list; a semicolon by default"),
           choice("decimal_mark", {".", ","}, "The decimal mark; detected by default"),
           choice("date_order", {"detect", "dmy", "mdy"},

@@ -31,7 +31,7 @@ constexpr InputFormat kInputFormats[] = {
     InputFormat::kParquet, InputFormat::kArrow,        InputFormat::kGraphMl, InputFormat::kGexf,
     InputFormat::kGml,     InputFormat::kMatrixMarket, InputFormat::kSqlite,  InputFormat::kXlsx,
     InputFormat::kDetect,  InputFormat::kDetect,       InputFormat::kDetect,  InputFormat::kDetect};
-constexpr std::string_view kQuotesNames[] = {"yes", "no"};
+constexpr std::string_view kAnswerNames[] = {"yes", "no"};
 constexpr std::string_view kIdStyleNames[] = {"braid", "omnigraph"};
 constexpr std::string_view kOuterSpacesNames[] = {"trim", "keep"};
 constexpr TimeUnit kTimeUnits[] = {TimeUnit::kDays,         TimeUnit::kSeconds,
@@ -148,6 +148,11 @@ constexpr InputSetting kInputSettings[] = {
       .type = FieldType::kFlag,
       .help = "Create the endpoint nodes that do not exist"},
      [](InputOptions& in, const std::string&) { in.create_nodes = true; }},
+    {{.name = "undirected",
+      .placeholder = "ANSWER",
+      .help = "Whether the edges have no direction (default: as a graph file says)",
+      .choices = kAnswerNames},
+     [](InputOptions& in, const std::string& text) { in.is_undirected = text == "yes"; }},
     {{.name = "foreign_key",
       .type = FieldType::kFlag,
       .help = "Load only <from_column> and <to_column>, and skip the rows where one is null"_refs},
@@ -215,7 +220,7 @@ constexpr InputSetting kInputSettings[] = {
     {{.name = "quotes",
       .placeholder = "ANSWER",
       .help = "Whether double quotes enclose CSV fields (default: detected)",
-      .choices = kQuotesNames},
+      .choices = kAnswerNames},
      [](InputOptions& in, const std::string& text) { in.csv.has_quotes = text == "yes"; }},
     {{.name = "encoding",
       .placeholder = "NAME",

@@ -80,9 +80,9 @@ constexpr ClauseForm kClauseForms[] = {
     {"truncate_times", "", false, {}, {}, Use::kPreference},
     {"decimal_mark", "CHARACTER", false, {}, std::span(kSpellingWords).first(2), Use::kPreference},
     {"spelling", "COLUMN, MARK_OR_ORDER", true, {}, kSpellingWords, Use::kPreference},
-    {"unit", "COLUMN, UNIT", true},
     {"options", "FILE...", true, {}, {}, Use::kPreference},
     {"column", "COLUMN, TYPE", true, {}, kColumnTypeWords},
+    {"unit", "PROPERTY, UNIT", true, {}, {}, Use::kNote},
     {"inferred", "", false, {}, {}, Use::kNote},
     {"guessed", "PROPERTY, TYPE", true, {}, {}, Use::kNote},
     {"refreshed", "TEXT", false, {}, {}, Use::kNote},
@@ -153,7 +153,7 @@ NamedDeclaration without_replaced(NamedDeclaration plan, const NamedDeclaration&
   return plan;
 }
 
-/// Lets `guessed` follow the properties that were renamed.
+/// Lets `guessed` and `unit` follow the properties that were renamed.
 void rename_guesses(const Schema& before, const Schema& after, NamedDeclaration& plan) {
   const RecordType* is = after.node_type(plan.labels.front());
   if (plan.is_edge) is = after.edge_type(plan.labels.front());
@@ -161,7 +161,7 @@ void rename_guesses(const Schema& before, const Schema& after, NamedDeclaration&
   const RecordType* was = before.node_type(is->id);
   if (plan.is_edge) was = before.edge_type(is->id);
   for (LoadClause& clause : plan.clauses) {
-    if (was == nullptr || clause.word != "guessed") continue;
+    if (was == nullptr || (clause.word != "guessed" && clause.word != "unit")) continue;
     const Property* const earlier = was->property(clause.arguments[0]);
     const Property* const later = earlier == nullptr ? nullptr : is->property(earlier->id);
     if (later != nullptr && find_clause(&plan, clause.word, later->name) == nullptr)

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,8 +29,8 @@ struct TableInfo {
   /// As the file declares them. Names are spelled as in `name` and Column::name.
   std::vector<std::string> primary_key = {};
   std::vector<ForeignKey> foreign_keys = {};
-  /// Of a table of edges: the file says that none of them has a direction.
-  bool is_undirected = false;
+  /// Of a table of edges, if the file says the same for all of them.
+  std::optional<bool> is_undirected = {};
 };
 
 class TableSet {

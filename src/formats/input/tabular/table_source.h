@@ -53,6 +53,8 @@ struct Column {
   Comma comma = Comma::kDecimal;
   /// Some of the first values are numbers with a comma.
   bool has_commas = false;
+  /// Some of the first values are written like money, so (5) and 5- are negative numbers.
+  bool has_money = false;
   /// The value comes from the name of a directory.
   bool is_partition = false;
   /// Set if the cells show less than the file says: timestamps are in UTC, and nested values are

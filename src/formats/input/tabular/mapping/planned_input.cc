@@ -247,7 +247,6 @@ bool add_planned_layout(const schema::LoadClause& clause, Reading& planned) {
   if (word == "columns") planned.csv.columns = arguments;
   if (word == "decimal_mark") planned.decimal_mark = arguments[0].front();
   if (word == "spelling") planned.spellings[match_key(arguments[0])] = arguments[1];
-  if (word == "unit") planned.units[match_key(arguments[0])] = arguments[1];
   if (word == "rename") planned.rename.emplace_back(arguments[0], arguments[1]);
   if (word == "column") planned.typed_columns.push_back(arguments[0]);
   return is_one_of(
