@@ -407,10 +407,11 @@ class Graph:
 
     def export(self, path: str | os.PathLike[str], *, format: str | None = None,
                type: str | Iterable[str] | None = None,
-               rdf_graph: str | None = None, columns: bool = False) -> list[pathlib.Path]:
+               rdf_graph: str | None = None, columns: bool = False,
+               lossy: bool = False) -> list[pathlib.Path]:
         """Writes this view to a file, or to a directory with one file for each type.
 
-        If the format cannot hold everything, there is an `ExportWarning`.
+        The export fails if the format cannot hold all values, unless `lossy` is true.
 
         Args:
             path: The file or directory on this machine.
@@ -419,6 +420,7 @@ class Graph:
             type: The types to write; all by default.
             rdf_graph: Selects one named RDF graph, or `"default"`.
             columns: Gives each schemaless property a column.
+            lossy: Leaves out or replaces what RDF or GraphML cannot hold.
 
         Returns:
             The files that were written.
@@ -428,7 +430,7 @@ class Graph:
             raise errors.InvalidError("type is empty", remedy="omit it to export all types")
         paths, notes = self._backend.export(Export(os.fsencode(os.path.expanduser(path)), given(
             format=format, type=types, rdf_graph=rdf_graph, columns=columns or None,
-            branch=self.branch, at=self._at)))
+            lossy=lossy or None, branch=self.branch, at=self._at)))
         for note in notes:
             _wording.warn(note, errors.ExportWarning)
         return [pathlib.Path(os.fsdecode(written)) for written in paths]
