@@ -59,8 +59,6 @@ struct EraseReport {
   /// Remaining rows that MERGE created in one pattern with a row that is erased or has expired.
   /// Their ids can confirm a guess of its values, or of its endpoints.
   std::vector<RowName> derived_ids = {};
-  /// The schemaless rows that an id selected although they never had the given label.
-  std::vector<std::string> warnings = {};
 };
 
 /// A logged erasure. The log does not identify an erased row.

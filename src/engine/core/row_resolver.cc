@@ -46,7 +46,10 @@ class NameMatcher {
 
   FoundRow match(const std::string& id, std::span<const std::string> labels,
                  const Value::Object& properties) const {
-    return {fit_of(id, labels, properties), id, fmt::format("{}", fmt::join(labels, ":"))};
+    return {.fit = fit_of(id, labels, properties),
+            .id = id,
+            .labels = fmt::format("{}", fmt::join(labels, ":")),
+            .has_other_label = !keys_.fits(labels)};
   }
   FoundRow match(const table::RowImage& row) const {
     return match(row.id, table::labels_or_type(row), table::schemaless_properties(row));
@@ -238,11 +241,14 @@ class VersionSearch {
       for (auto at = numbers.first; at != numbers.second; ++at) {
         const NameMatcher& matcher = matchers_.at(at->second);
         FoundRow version = is_deletion ? matcher.match_deleted(row.id) : matcher.match(row);
-        if (version.fit == RowFit::kNone) continue;
+        if (version.fit == RowFit::kId) version.fit = RowFit::kNone;
+        if (version.fit == RowFit::kNone && !version.has_other_label) continue;
         version.position = position;
         FoundRow& best = found_[at->second][row.id];
+        const bool has_other_label = best.has_other_label || version.has_other_label;
         if (version.fit < best.fit || (version.fit == best.fit && position > best.position))
           best = std::move(version);
+        best.has_other_label = has_other_label;
       }
     };
     compare(by_id_.equal_range(row.id));

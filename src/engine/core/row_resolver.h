@@ -33,6 +33,8 @@ struct FoundRow {
   std::string labels = {};
   /// Only find_stored_rows() sets it, to the position of the newest version with this fit.
   Position position = {};
+  /// A version with this id lacks the name's label.
+  bool has_other_label = false;
 };
 
 /// Returns the best row of the images, and of equally good ones the first. Without any, the id is
@@ -45,8 +47,9 @@ Result<FoundRow> resolve_row(const history::Store& store,
 Result<FoundRow> resolve_past_row(const history::Store& store, const manifest::Root& root,
                                   const history::Revision& at, const RowName& name);
 
-/// For each name, the rows of which any stored version on any branch fits it, by id. It includes
-/// hidden rows, and uses the keys of all `schemas`. Requires: these are schemaless, and not empty.
+/// For each name, the rows of which any stored version on any branch fits it, by id. The row whose
+/// id is the text is listed even if it does not fit. It includes hidden rows, and uses the keys of
+/// all `schemas`. Requires: these are schemaless, and not empty.
 Result<std::vector<std::map<std::string, FoundRow>>> find_stored_rows(
     const history::Store& store, const manifest::Root& root,
     std::span<const schema::Schema* const> schemas, std::span<const RowName> names);

@@ -61,8 +61,8 @@ struct NamedRow {
   std::vector<std::pair<TableRow, RowName>> namesakes = {};
   /// The written text is the key of a schemaless row, and the candidates have that row's id.
   bool is_key = false;
-  /// The schemaless row that has the written id but never had the label, with a warning about it.
-  std::optional<std::pair<TableRow, std::string>> other_label = {};
+  /// Whether a stored version of that schemaless row has the written label. Absent if none is left.
+  std::optional<bool> has_label = {};
 };
 /// Omits repetitions. Errors: those of NamedType.
 Result<std::vector<NamedRow>> resolve_row_names(const manifest::Root& root,

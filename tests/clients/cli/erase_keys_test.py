@@ -184,16 +184,11 @@ class LabelsAndKeys(KeyCase):
         error = self.refused("bad_request", f"erase {options} --yes", data=data)
         return json.loads(error["details"]["ids"])
 
-    def test_a_key_that_is_the_id_of_another_row_is_refused_with_a_name_for_each(self):
-        remedy = self.refused("bad_request", "erase --node Product 1 --yes")["details"]["remedy"]
-        self.assertIn("--node '*' '~Product:1'", remedy)
-        self.assertIn("--node '*' '1'", remedy)
-        self.assertEqual(self.rivals("--node Customer 2 --type Product --data -", "id\n1\n"),
-                         ["~Product:1", "1"])
-        self.assertEqual(self.names(), ["Ann", "Bob", "Bolt", "Nut"])
-        done = self.start("erase --node * ~Product:1 --node Customer 2 --yes")
-        self.assertEqual((done.returncode, done.stderr), (0, b""))
-        self.assertEqual(self.counts("--node Product 2 --yes"), (1, 0, []))
+    def test_a_key_selects_its_row_although_another_label_has_it_as_an_id(self):
+        self.assertEqual(self.counts("--node Customer 2 --type Product --data - --yes",
+                                     data="id\n1\n"), (2, 0, []))
+        self.assertEqual(self.names(), ["Ann", "Nut"])
+        self.assertEqual(self.counts("--node * ~Product:2 --yes"), (1, 0, []))
         self.assertEqual(self.names(), ["Ann"])
         self.verify()
 
@@ -213,23 +208,46 @@ class LabelsAndKeys(KeyCase):
         self.put("main", {"type": "Product", "id": "y", "data": {"id": 9, "name": "Peg"}})
         self.mutate("main", "MATCH (p {id: 1}) DELETE p")
         self.braid("optimize --all")
-        self.assertEqual(self.rivals("--node Product 1"), ["~Product:1", "1"])
+        self.assertEqual(self.counts("--node Product 1 --yes"), (1, 0, []))
+        self.assertEqual(len(self.log("--node Customer 1")), 2)
         self.assertEqual(self.rivals("--node Product 9"), ["x", "y"])
         self.assertEqual(self.counts("--node Product Pin --yes"), (1, 0, []))
         self.assertEqual(self.log("--node * x --branch side"), [])
         self.assertEqual(self.names(), ["Bob", "Nut", "Peg"])
 
-    def test_an_id_of_another_label_is_erased_with_a_warning(self):
-        for options in ("--dry-run", "--yes"):
-            done = self.start(f"erase --node Supplier 1 {options}")
-            self.assertRegex(done.stderr.decode(), "warning: .*Customer, not Supplier")
-        self.assertEqual(self.names(), ["Bob", "Bolt", "Nut"])
+    def test_a_row_of_another_label_or_type_stays(self):
+        self.put("main", {"edge": "BOUGHT", "id": "e", "from": "1", "to": "~Product:1"})
+        before = self.export()
+        for name in ("--node Supplier 1", "--node Customer ~Product:1", "--edge SOLD e"):
+            self.assertEqual(self.counts(f"{name} --yes")[:2], (0, 0))
+            self.braid("optimize --all")
+        self.assertEqual(self.export(), before)
 
-    def test_the_names_in_a_refusal_work_after_a_conversion(self):
+    def test_a_relabelled_row_is_erased_by_either_label(self):
+        self.braid("branch create old")
+        self.mutate("main", "MATCH (c:Customer) REMOVE c:Customer SET c:Client")
+        self.assertEqual(self.counts("--node Customer 1 --node Client 2 --yes"), (2, 0, []))
+        self.assertEqual(self.names(), ["Bolt", "Nut"])
+
+    def test_an_id_that_rows_of_two_labels_have_had_is_refused(self):
+        self.braid("branch create side")
+        self.put("main", {"type": "Customer", "id": "3", "data": {"name": "Cat"}})
+        self.put("side", {"type": "Product", "id": "3", "data": {"name": "Pin"}})
+        self.mutate("main", "MATCH (c:Customer {id: 2}) DELETE c")
+        self.put("main", {"type": "Supplier", "id": "2", "data": {"name": "Acme"}})
+        for name in ("Product 3", "Customer 3", "Customer 2"):
+            self.refused("bad_request", f"erase --node {name} --yes")
+        self.assertEqual(self.names(), ["Acme", "Ann", "Bolt", "Cat", "Nut"])
+        self.braid("erase --node * 3 --yes")
+        self.assertEqual(self.names(), ["Acme", "Ann", "Bolt", "Nut"])
+
+    def test_labels_and_keys_work_after_a_conversion(self):
+        self.put("main", {"type": "Customer", "id": "3", "data": {"id": 3, "name": "Cat"}})
+        self.mutate("main", "MATCH (c:Customer {id: 3}) DELETE c")
         self.apply("node Customer { id: I64, name: String }\n"
                    "node Product { id: I64, name: String }", "--convert --yes")
-        self.assertEqual(self.rivals("--node Product 1"), ["~Product:1", "1"])
-        self.assertEqual(self.counts("--node * ~Product:1 --node * 2 --yes"), (2, 0, []))
+        self.assertEqual(self.counts("--node Product 3 --yes")[:2], (0, 0))
+        self.assertEqual(self.counts("--node Product 1 --node * 2 --yes"), (2, 0, []))
         self.assertEqual(self.counts("--node Product 2 --yes"), (1, 0, []))
         self.assertEqual(self.names(), ["Ann"])
         self.verify()

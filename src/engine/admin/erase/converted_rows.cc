@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows the rows to erase across conversions to a typed graph. A schemaless row is named by its
-// id alone, but after a conversion, rows of different types may have that id.
+// Follows the rows to erase across conversions to a typed graph. The id of a schemaless row is
+// unique, but after a conversion, rows of different types may have that id.
 
 #include <algorithm>
 #include <map>
@@ -154,20 +154,25 @@ class ConvertedRow {
         BRAID_TRY(compare_holders(conversion->catalog->schema(), holders));
     }
     if (is_meant_ || other_type_.empty()) {
-      name_.candidates.insert(former_);
+      if (is_meant_ || !lacks_label()) name_.candidates.insert(former_);
       name_.candidates.insert(copies_.begin(), copies_.end());
       return Unit{};
     }
     name_.candidates.erase(former_);
-    if (has_compared_labels_)
-      name_.namesakes.emplace_back(former_,
-                                   RowName{other_type_, former_.second, name_.written.is_edge});
+    if (has_compared_labels_) {
+      const std::string type(other_type_ == name_.written.type ? kAnyLabel : other_type_);
+      name_.namesakes.emplace_back(former_, RowName{type, former_.second, name_.written.is_edge});
+    }
     if (names_a_type_) return Unit{};
     return refusal("the row with this id was converted to the type " + other_type_,
                    "name it by its present type");
   }
 
  private:
+  /// A key may be written otherwise than its id, and a row with that id has not been examined.
+  bool lacks_label() const {
+    return !name_.has_label.value_or(true) || (!name_.is_key && former_.second != name_.written.id);
+  }
   bool is_named(schema::TypeRef type) const {
     return name_.candidates.contains({type->id, former_.second}) ||
            implements_label(type, name_.written.type);
@@ -192,7 +197,8 @@ class ConvertedRow {
       is_mere_label = is_mere_label && !is_named(type);
       if (!holders.tables.contains(type->id)) {
         // It may have been converted to this type and deleted since.
-        if (!holders.is_exact && (is_named(type) || !names_a_type_)) copies_.push_back(row);
+        if (!holders.is_exact && (is_named(type) || (!names_a_type_ && name_.has_label == true)))
+          copies_.push_back(row);
         continue;
       }
       has_named =
@@ -229,7 +235,7 @@ class ConvertedRow {
       if (is_spared(type)) rival = type->name;
       other_type_ = type->name;
     }
-    is_meant_ = is_meant_ || has_named;
+    is_meant_ = is_meant_ || (has_named && name_.has_label.value_or(true));
     if (!has_named || rival.empty() ||
         (names_a_type_ && evidence_.named_by_label.contains(former_)))
       return Unit{};
@@ -237,8 +243,7 @@ class ConvertedRow {
         "a schemaless row has this id too, and neither its labels nor the expired "
         "history show whether it was converted to this type or to " +
             rival,
-        "to erase both, name the id also with that type, or with any label that is not "
-        "a type");
+        "to erase both, name the id also with that type, or with the label '*'");
   }
 
   const ConversionEvidence& evidence_;

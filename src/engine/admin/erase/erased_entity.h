@@ -82,12 +82,10 @@ Result<std::vector<RowName>> read_row_list(const Graph& graph, LoadSource source
                                            const std::string& type, bool is_edge);
 
 /// Gives a name the id of the schemaless row that has its label and key in any retained version.
-/// `bad_request` if there are several, or if another row has the key as its id.
+/// A row that never had the label stops being a candidate. `bad_request` if several rows fit, or
+/// if a row that never had the label shares the id.
 Status follow_keys(const history::Store& store, const manifest::Root& root,
                    std::span<NamedRow> names);
-/// EraseReport::warnings.
-std::vector<std::string> label_warnings(const ErasedEntity& entity,
-                                        std::span<const NamedRow> names);
 
 /// Adds the other ids of each named row. One that may belong to another entity is a namesake.
 Status follow_joins(const history::Store& store, const manifest::Root& root,

@@ -176,7 +176,6 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
       if (!entity.has(row.first, row.second)) report_.namesakes.push_back(namesake);
     }
   }
-  report_.warnings = label_warnings(entity, names);
   report_.derived_ids = entity.derived_ids;
   report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;

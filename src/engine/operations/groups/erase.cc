@@ -14,7 +14,6 @@
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/row_warnings.h"
 #include "engine/operations/table.h"
 
 namespace braid::ops::erase_group {
@@ -135,7 +134,6 @@ Status run_erase(Call& call) {
     BRAID_TRY(call.confirm("the data will be erased permanently from all branches and history"));
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const EraseReport report, braid::erase(graph, what));
-    warn_of_rows(call, report.warnings);
     BRAID_TRY(call.reply(erase_object(report)));
     reply_notes(call, report);
     if (report.unfinished) return *report.unfinished;
