@@ -28,6 +28,8 @@ struct EraseOptions {
   std::string purpose = {};
   /// More rows, as `row`. All are erased in one pass.
   std::vector<RowName> rows = {};
+  /// A row or a name that matches nothing is skipped instead of failing the call.
+  bool if_exists = false;
 };
 
 struct EraseCounts {
@@ -44,7 +46,7 @@ struct EraseReport {
   std::uint64_t data_files_rewritten = 0;
   /// Why files with erased values may remain. The next cleanup or erase deletes them.
   std::optional<Error> unfinished = {};
-  /// The given rows that are neither in the retained history nor in a job.
+  /// With `if_exists`, the given rows of which nothing is stored.
   std::vector<RowName> unmatched = {};
   /// The jobs that held a key or a value of the rows, ascending. Those that had not ended and held
   /// it in their definition are cancelled.
@@ -71,11 +73,11 @@ struct ErasureInfo {
   EraseCounts erased;
 };
 
-/// Succeeds if there is nothing to erase, and then finishes an interrupted erasure. Snapshots from
-/// before an erasure of rows fail with `history_reclaimed`. Needs the actions `reclaim` and
-/// `admin`. Errors: `bad_request` for an unknown type, and for a name that fits several schemaless
-/// rows; `type_error` for an invalid key; `busy` during a bulk write or a multi-graph transaction;
-/// `unsupported` for rows of a graph in memory; those of a commit.
+/// Repeating a call that was interrupted finishes it. Snapshots from before an erasure of rows fail
+/// with `history_reclaimed`. Needs the actions `reclaim` and `admin`. Errors: `not_found` if a row
+/// or the name matches nothing; `bad_request` for an unknown type, and for a name that fits several
+/// schemaless rows; `type_error` for an invalid key; `busy` during a bulk write or a multi-graph
+/// transaction; `unsupported` for rows of a graph in memory; those of a commit.
 Result<EraseReport> erase(Graph& graph, const EraseOptions& options);
 
 /// Oldest first. Reads the whole log.

@@ -6,6 +6,7 @@
 
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/pending_erasure.h"
 #include "storage/directory/directory_leases.h"
 #include "storage/search/segment_cache.h"
 #include "txn/maintenance/holders.h"
@@ -114,6 +115,8 @@ Result<CleanupReport> run_cleanup(GraphCore& core, const CleanupOptions& options
                maintenance::list_holders(gateway.writer(), plan, options, report.kept_for_reader));
   if (report.files_removed > 0) drop_views(core);
   pause.reset();
+  if (!report.kept_for_reader && !report.lacked_space && !(should_yield && should_yield()))
+    BRAID_TRY(PendingErasure(core.env().files, core.path()).end());
   if (!expires || (should_yield && should_yield())) return report;
   // The indexes of the deleted files hold their values. `projection status` reports other errors.
   const Status advanced = core.projections().advance({}, ProjectionEffort::kAll);

@@ -110,15 +110,28 @@ class ManyRows(KeyCase):
         words = (f"--node Person {first} --edge Knows {link} --node Person Nobody "
                  f"--node Person {second} --node Person {first} --edge Knows none")
         missed = [{"type": "Person", "id": "Nobody"}, {"edge": "Knows", "id": "none"}]
-        self.assertIn("Nobody", self.braid(f"erase {words} --dry-run"))
+        before = self.export()
         for mode in ("--dry-run", "--yes"):
-            self.assertEqual(self.counts(f"{words} {mode}"), (2, 3, missed))
+            error = self.refused("not_found", f"erase {words} {mode}")
+            self.assertIn('Person "Nobody", Knows "none"', error["message"])
+            self.assertIn("--if-exists", error["details"]["remedy"])
+            self.assertEqual(self.export(), before)
+            self.assertEqual(self.counts(f"{words} {mode} --if-exists"), (2, 3, missed))
         self.assertEqual(self.holders(*texts), {})
         self.assertEqual((list(self.people()), self.edges()),
                          (["Alice", "Bob", "Carol"], [("Bob", "Carol")]))
         self.assertEqual([(one["nodes"], one["edges"]) for one in self.json("erasures")["rows"]],
                          [(2, 3)])
         self.verify()
+
+    def test_a_finished_erasure_is_repeated_only_with_if_exists(self):
+        self.create()
+        self.braid("mutate --as cy --lang cypher -e", "MATCH (p:Person) SET p.age = 1")
+        for what in ("--node Person Bob", "--actor-name cy"):
+            self.braid(f"erase {what} --yes")
+            self.refused("not_found", f"erase {what} --yes")
+            self.assertIsNone(self.json(f"erase {what} --yes --if-exists")["position"])
+        self.assertEqual(len(self.json("erasures")["rows"]), 2)
 
     def test_thousands_from_standard_input(self):
         names = [f"p{i}" for i in range(4400)]
@@ -219,7 +232,8 @@ class LabelsAndKeys(KeyCase):
         self.put("main", {"edge": "BOUGHT", "id": "e", "from": "1", "to": "~Product:1"})
         before = self.export()
         for name in ("--node Supplier 1", "--node Customer ~Product:1", "--edge SOLD e"):
-            self.assertEqual(self.counts(f"{name} --yes")[:2], (0, 0))
+            self.refused("not_found", f"erase {name} --yes")
+            self.assertEqual(self.counts(f"{name} --yes --if-exists")[:2], (0, 0))
             self.braid("optimize --all")
         self.assertEqual(self.export(), before)
 
@@ -246,7 +260,7 @@ class LabelsAndKeys(KeyCase):
         self.mutate("main", "MATCH (c:Customer {id: 3}) DELETE c")
         self.apply("node Customer { id: I64, name: String }\n"
                    "node Product { id: I64, name: String }", "--convert --yes")
-        self.assertEqual(self.counts("--node Product 3 --yes")[:2], (0, 0))
+        self.refused("not_found", "erase --node Product 3 --yes")
         self.assertEqual(self.counts("--node Product 1 --node * 2 --yes"), (2, 0, []))
         self.assertEqual(self.counts("--node Product 2 --yes"), (1, 0, []))
         self.assertEqual(self.names(), ["Ann"])

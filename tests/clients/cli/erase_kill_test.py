@@ -32,7 +32,10 @@ class Kills(KillCase):
                                  ("submitted", KEY) if rows == before
                                  else ("cancelled", "[erased]"))
                 kills[rows == before] += was_killed
-                self.braid(ERASE if rows == before or number % 3 == 0 else "cleanup")
+                self.refused("not_found", "erase --node Person nobody --yes")
+                is_finished = rows != before and not self.holders(KEY, MAIL, CITY)
+                repeats = rows == before or (number % 3 == 0 and not is_finished)
+                self.braid(ERASE if repeats else "cleanup")
                 self.assertEqual(self.holders(KEY, MAIL, CITY), {})
                 self.assertEqual(self.export("--at HEAD~1"), [node("a", age=1)])
         self.assertGreater(min(kills[True], kills[False]), 5 // every)

@@ -6,10 +6,16 @@
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/util/coding.h"
+#include "base/util/quoting.h"
 #include "base/util/references.h"
 #include "engine/admin/erase/erased_entity.h"
 #include "engine/admin/erase/redaction.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/pending_erasure.h"
 #include "engine/core/projected_graphs.h"
 #include "engine/statements/rdf/index_cache.h"
 #include "storage/directory/graph_directory.h"
@@ -62,6 +68,40 @@ std::optional<bool> keeps_object_versions(shared::Storage* storage) {
   return versioning == store::Versioning::kOn;
 }
 
+std::string digest_of_erasure(const GraphId& graph, const std::vector<RowName>& rows,
+                              const std::optional<std::string>& actor_name) {
+  base::ByteWriter out;
+  out.bytes(graph.to_string());
+  out.bytes(actor_name.value_or(""));
+  for (const RowName& row : rows) {
+    out.bytes(row.type);
+    out.bytes(row.id);
+    out.varint(row.is_edge ? 1 : 0);
+  }
+  return base::hex_of(base::sha256(std::move(out).take()));
+}
+
+Error unmatched_rows(const std::vector<RowName>& rows) {
+  constexpr std::size_t kRowsListed = 5;
+  std::vector<std::string> listed;
+  for (const RowName& row : std::span(rows).first(std::min(rows.size(), kRowsListed))) {
+    listed.push_back(
+        fmt::format("{} \"{}\"", base::excerpt(row.type, 60), base::excerpt(row.id, 60)));
+  }
+  if (rows.size() > kRowsListed)
+    listed.push_back(fmt::format("{} more", rows.size() - kRowsListed));
+  return Error(ErrorCode::not_found,
+               fmt::format("nothing was erased, because no retained version has {}",
+                           fmt::join(listed, ", ")))
+      .with("type", rows.front().type)
+      .with("id", rows.front().id)
+      .with("unmatched", rows.size())
+      .with(
+          "remedy",
+          "give the row's label or type, and its key or its id as a diff prints it; another "
+          "property does not name it. To skip rows that are already erased, add <if_exists>"_refs);
+}
+
 }  // namespace
 
 Result<EraseReport> Eraser::erase_from(GraphCore& core, const EraseOptions& options) {
@@ -82,6 +122,7 @@ Result<EraseReport> Eraser::run_erasure() {
                gateway.make_batch(write::Method::erase,
                                   *core_.roots_.get()->branch(manifest::kMainBranch), who));
   erasure_ = {batch.context.principal, options_.purpose};
+  digest_ = digest_of_erasure(core_.graph(), rows, options_.actor_name);
   report_.bucket_keeps_versions = keeps_object_versions(core_.shared_storage());
   static_cast<void>(core_.intents().end_all().ok());  // what remains makes it `busy` below
   const env::Lock no_cleanup(core_.pin_mutex_);
@@ -97,7 +138,9 @@ Result<EraseReport> Eraser::run_erasure() {
   core_.slot<ProjectedGraphs>().catalog->note_erasure(core_.roots_.get()->layers->erased_at());
   BRAID_TRY(erased);
   if (options_.dry_run || archive::archive_of(*core_.log_) == nullptr) return report_;
-  if (const Status deleted = delete_old_files(); !deleted) {
+  Status deleted = delete_old_files();
+  if (deleted) deleted = PendingErasure(core_.env().files, core_.path()).end();
+  if (!deleted) {
     report_.unfinished =
         Error(deleted.error().code(), "the data is erased, but files that hold it may remain")
             .with("cause", to_string(deleted.error()))
@@ -106,12 +149,33 @@ Result<EraseReport> Eraser::run_erasure() {
   return report_;
 }
 
+Status Eraser::refuse_unless_repeated(Error unmatched) const {
+  if (options_.if_exists || PendingErasure(core_.env().files, core_.path()).has(digest_))
+    return Unit{};
+  return unmatched;
+}
+
+Status Eraser::note_pending() const {
+  // With `if_exists`, a repetition succeeds anyway.
+  return options_.if_exists ? Unit{}
+                            : PendingErasure(core_.env().files, core_.path()).begin(digest_);
+}
+
 Status Eraser::erase_name(const write::Gateway& gateway, const std::string& name) {
-  if (!options_.dry_run) BRAID_TRY(erase_returned_rows(gateway));
   history::Names& names = *core_.names_;
-  erasure_.erased_principal = commit::principal_of(core_.graph(), name);
-  report_.erased.names = names.find(erasure_.erased_principal) ? 1 : 0;
+  const std::string principal = commit::principal_of(core_.graph(), name);
+  report_.erased.names = names.find(principal) ? 1 : 0;
+  if (report_.erased.names == 0) {
+    BRAID_TRY(refuse_unless_repeated(
+        Error(ErrorCode::not_found, "nothing was erased, because no actor has this name")
+            .with("remedy",
+                  "give the name as \"<@log>\" prints it. To skip a name that is already erased, "
+                  "add <if_exists>"_refs)));
+  }
   if (options_.dry_run) return Unit{};
+  BRAID_TRY(note_pending());
+  BRAID_TRY(erase_returned_rows(gateway));
+  erasure_.erased_principal = principal;
   if (report_.erased.names > 0) {
     BRAID_TRY(names.remember(erasure_.principal, options_.actor));
     const auto root = core_.roots_.get();
@@ -176,6 +240,8 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
       if (!entity.has(row.first, row.second)) report_.namesakes.push_back(namesake);
     }
   }
+  if (!report_.unmatched.empty())
+    BRAID_TRY(refuse_unless_repeated(unmatched_rows(report_.unmatched)));
   report_.derived_ids = entity.derived_ids;
   report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;
@@ -188,6 +254,7 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
     BRAID_ASSIGN(const bool has_rows, has_returned_rows(*root));
     if (!has_rows && marks.empty()) return Unit{};
   }
+  BRAID_TRY(note_pending());
   BRAID_ASSIGN(erasure_.hash_of_rows, hash_on_main(core_.store(), entity));
   BRAID_TRY(core_.names_->remember(erasure_.principal, options_.actor));
   BRAID_TRY(replace_history(gateway, *root, entity, jobs, comments));

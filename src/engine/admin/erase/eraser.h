@@ -24,6 +24,10 @@ class Eraser {
   Result<EraseReport> run_erasure();
 
   // These run while nothing else is committed.
+  /// Returns `unmatched` unless the caller allows that, or repeats an interrupted erasure.
+  Status refuse_unless_repeated(Error unmatched) const;
+  /// Call it before the first commit.
+  Status note_pending() const;
   Status erase_name(const write::Gateway& gateway, const std::string& name);
   Status erase_rows(const write::Gateway& gateway, const std::vector<RowName>& rows);
   Result<bool> has_returned_rows(const manifest::Root& root) const;
@@ -40,6 +44,8 @@ class Eraser {
   const EraseOptions& options_;
   commit::Erasure erasure_;
   EraseReport report_;
+  /// Of the rows or the name to erase.
+  std::string digest_;
   /// The data files that the erasure began with.
   std::shared_ptr<const table::Layers> old_layers_;
 };

@@ -38,6 +38,8 @@ constexpr Field kEdgeType{.name = "edge_type",
 constexpr Field kActorName{.name = "actor_name",
                            .placeholder = "NAME",
                            .help = "Erase an actor's name; the commits keep their pseudonym"};
+constexpr Field kIfExists =
+    flag_field("if_exists", "Skip the rows or the name that match nothing, instead of failing");
 constexpr Field kDryRun = flag_field("dry_run", "Only report what would be erased");
 
 constexpr const char* kNotReached =
@@ -63,6 +65,7 @@ Result<EraseOptions> erase_options_of(Call& call) {
   const WriteOptions who = write_options_of(arguments);
   what.actor = who.actor;
   what.purpose = who.purpose;
+  what.if_exists = arguments.has(kIfExists);
   what.dry_run = arguments.has(kDryRun);
   return what;
 }
@@ -103,13 +106,6 @@ Value::Object erase_object(const EraseReport& report) {
 }
 
 void reply_notes(const Call& call, const EraseReport& report) {
-  const EraseCounts& erased = report.erased;
-  if (erased.nodes + erased.edges + erased.names + report.jobs.size() == 0 && !report.position) {
-    call.note("nothing matched: it does not exist in the retained history, or is already erased");
-  } else if (!report.unmatched.empty()) {
-    call.note(fmt::format("{} of the given rows matched nothing; see \"unmatched\"",
-                          report.unmatched.size()));
-  }
   if (!report.namesakes.empty()) {
     call.note(
         "rows that may be other versions of these remain; see \"namesakes\", and erase "
@@ -162,9 +158,9 @@ void declare(Operations& table) {
        .summary = "Remove nodes, edges or an actor's name from all history",
        .examples = {"braid erase shop.braid --node Person ada --yes",
                     "braid erase shop.braid --type Person --data leavers.csv --dry-run"},
-       .fields = fields(kGraph, kNode, kEdge, kData, kNodeType, kEdgeType, kActorName, kDryRun,
-                        kYes.with_help("Allow the data to be erased permanently"), kActor, kPurpose,
-                        kLockFields),
+       .fields = fields(kGraph, kNode, kEdge, kData, kNodeType, kEdgeType, kActorName, kIfExists,
+                        kDryRun, kYes.with_help("Allow the data to be erased permanently"), kActor,
+                        kPurpose, kLockFields),
        .access = {{kReclaim, kAdmin}, {"erase"}},
        .run = run_erase,
        .not_in = kIrreversible});
