@@ -2,26 +2,18 @@
 #include "txn/merge/undo.h"
 
 #include <algorithm>
-#include <array>
 #include <ranges>
-#include <set>
 #include <utility>
 
-#include "base/util/error_reason.h"
 #include "base/util/references.h"
 #include "txn/merge/undo_draft.h"
+#include "txn/merge/undo_exactness.h"
 #include "txn/merge/undo_losers.h"
 
 namespace braid::merge::undo {
 namespace {
 
 using Outcome = MergeResult::Outcome;
-
-std::string cause_of(const Error& obstacle) {
-  if (obstacle.code() == ErrorCode::resource_limit) return "it exceeds the memory limit";
-  return obstacle.code() == ErrorCode::history_reclaimed ? "a version in between has expired"
-                                                         : obstacle.message();
-}
 
 MergePlan no_change() { return {{Outcome::kAlreadyUpToDate}, PlannedCommit()}; }
 
@@ -32,7 +24,7 @@ class InverseCheck {
 
   Result<bool> run(Position named) {
     const Result<bool> is_exact = examine(named);
-    return is_exact || !is_obstacle(is_exact.error()) ? is_exact : Result<bool>(false);
+    return is_exact || !prevents_recomputing(is_exact.error()) ? is_exact : Result<bool>(false);
   }
 
  private:
@@ -58,41 +50,7 @@ class InverseCheck {
         others.push_back(step.commit);
       }
     }
-    return are_disjoint(own, others);
-  }
-
-  Result<bool> are_disjoint(const std::vector<const Commit*>& own,
-                            const std::vector<const Commit*>& others) {
-    constexpr std::size_t kCommitsAtOnce = 256;
-    std::set<TableId> tables;
-    for (const Commit* const commit : own)
-      tables.insert(commit->tables.begin(), commit->tables.end());
-    IdsByTable own_ids;
-    for (const Commit* const commit : others) {
-      for (const TableId table : tables) {
-        BRAID_TRY(versions_.check_ids(commit->catalog, table));
-        if (std::ranges::count(commit->tables, table) > 0) own_ids[table];
-      }
-    }
-    for (const Commit* const commit : own) {
-      BRAID_ASSIGN(const bool is_known, versions_.graph().add_written(*commit, 0, own_ids));
-      if (!is_known) return false;
-    }
-    for (std::size_t first = 0; first < others.size(); first += kCommitsAtOnce) {
-      IdsByTable ids = own_ids;
-      for (std::size_t i = first; i < std::min(others.size(), first + kCommitsAtOnce); ++i) {
-        BRAID_ASSIGN(const bool is_known, versions_.graph().add_written(*others[i], 1, ids));
-        if (!is_known) return false;
-      }
-      for (auto& [table, merged] : ids) {
-        constexpr std::array<std::size_t, 2> kGroups{0, 1};
-        std::vector<std::size_t> tags;
-        BRAID_ASSIGN(const auto shared,
-                     merged.next_shared(versions_.graph().store(), kGroups, tags));
-        if (shared) return false;
-      }
-    }
-    return true;
+    return are_disjoint(versions_, own, others);
   }
 
   const Scope& scope_;
@@ -120,7 +78,6 @@ class UndoPlanner {
     if (scope_.changes_nothing()) return without_effect();
     return request_.kind == Undo::Kind::kActor ? undo_actor() : undo_commit();
   }
-  bool is_complete() const { return is_complete_; }
 
  private:
   Status record_omissions(MergePlan& plan) const {
@@ -196,13 +153,10 @@ class UndoPlanner {
     while (scope_.find(before) != nullptr && scope_.find(before)->has_selected)
       before = scope_.find(before)->commit->parent;
     Result<MergePlan> plan = recompute({before, scope_.head()});
-    if (plan || !is_obstacle(plan.error())) return plan;
-    return base::rewritten(plan.error(),
-                           "the actor's commits cannot be undone: " + cause_of(plan.error()),
-                           plan.error().details())
-        .with("remedy",
-              "name a later revision in <since>, revert the commits one by one, or return to a "
-              "version with <to>"_refs);
+    if (plan || !prevents_recomputing(plan.error())) return plan;
+    return cannot_recompute(plan.error(), "the actor's commits cannot be undone",
+                            "name a later revision in <since>, revert the commits one by one, or "
+                            "return to a version with <to>"_refs);
   }
 
   /// An exact inverse streams its rows, and restores the resolutions of earlier undos.
@@ -220,6 +174,7 @@ class UndoPlanner {
   Result<MergePlan> invert_exactly() const {
     BRAID_ASSIGN(MergePlan plan, invert());
     if (!plan.commit) return plan;
+    BRAID_TRY(record_omissions(plan));
     plan.commit->fits_head = [&store = store_, request = request_, planned = target_.branch.head,
                               fits = std::move(plan.commit->fits_head)](
                                  const history::CommitView& head) -> Result<bool> {
@@ -253,28 +208,28 @@ class UndoPlanner {
     }) || !has_later_undo(commit);
     BRAID_ASSIGN(const bool is_preferred,
                  may_invert ? prefers_inverse(commit) : Result<bool>(false));
-    BRAID_ASSIGN(bool is_exact, is_preferred ? InverseCheck(scope_, versions_).run(commit.position)
-                                             : Result<bool>(false));
-    if (is_exact) {
-      BRAID_ASSIGN(MergePlan plan, invert_exactly());
-      BRAID_TRY(record_omissions(plan));
-      return plan;
+    const auto is_exact = [&] { return InverseCheck(scope_, versions_).run(commit.position); };
+    if (is_preferred) {
+      BRAID_ASSIGN(const bool inverts, is_exact());
+      if (inverts) return invert_exactly();
     }
     Result<MergePlan> whole =
         recompute({commit.parent, commit.position, {commit.branch, commit.position}});
-    if (whole || !(is_obstacle(whole.error()) || whole.error().code() == ErrorCode::resource_limit))
-      return whole;
+    if (whole || !prevents_recomputing(whole.error())) return whole;
     if (!may_invert) {
-      return base::rewritten(whole.error(),
-                             "a part of this merge is undone already, and the rest cannot be: " +
-                                 cause_of(whole.error()),
-                             whole.error().details())
-          .with("remedy", "revert its other commits one by one");
+      return cannot_recompute(whole.error(),
+                              "a part of this merge is undone already, and the rest cannot be",
+                              "revert its other commits one by one");
     }
     if (!is_preferred) {
-      BRAID_ASSIGN(is_exact, InverseCheck(scope_, versions_).run(commit.position));
+      BRAID_ASSIGN(const bool inverts, is_exact());
+      if (inverts) return invert_exactly();
     }
-    return invert_instead(whole.error(), is_exact);
+    return cannot_recompute(whole.error(),
+                            "other commits may have written the same rows, and the history cannot "
+                            "be computed again without this one",
+                            "correct the rows with a statement, or give up all later work by "
+                            "returning to a version with <to>"_refs);
   }
 
   /// Whether an undo that the commit does not contain omits one that it brought.
@@ -293,21 +248,6 @@ class UndoPlanner {
     });
   }
 
-  // Omissions would make later undos need the same expired versions, or take an incomplete result
-  // for a resolution. But an undo that is inverted must stop being active.
-  Result<MergePlan> invert_instead(const Error& obstacle, bool is_exact) {
-    BRAID_ASSIGN(MergePlan plan, is_exact ? invert_exactly() : invert());
-    if ((is_exact && obstacle.code() != ErrorCode::history_reclaimed) || selects_undo())
-      BRAID_TRY(record_omissions(plan));
-    is_complete_ = is_exact;
-    if (is_exact) return plan;
-    plan.result.warnings.push_back(
-        "the history cannot be computed again: " + cause_of(obstacle) +
-        ". The revert inverts the commit's change instead, which also takes back what other "
-        "commits only repeated");
-    return plan;
-  }
-
   CommitGraph& graph_;
   /// The caller's, which outlives the plan.
   const history::Store& store_;
@@ -317,7 +257,6 @@ class UndoPlanner {
   const Decisions& decisions_;
   const PlanContext& context_;
   Versions versions_;
-  bool is_complete_ = true;
 };
 
 }  // namespace
@@ -340,7 +279,6 @@ Result<MergePlan> plan_undo(const history::Store& store, const history::CommitVi
   UndoPlanner planner(store, graph, target, request, scope, decisions, context);
   BRAID_ASSIGN(MergePlan plan, planner.run());
   UndoReport& report = plan.result.undo.emplace();
-  report.is_complete = planner.is_complete();
   BRAID_ASSIGN(report.built_on, scope.built_on());
   return plan;
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Plans a revert (docs/user/versions/undo.md). It computes the history again without the named
-// commits, and falls back to the inverse of one commit's change where that is impossible, or equal
-// and cheaper.
+// commits. It inverts one commit's change instead only where that is known to give the same result.
 // Threads: any.
 #pragma once
 

@@ -387,7 +387,7 @@ class Versions(UndoCase):
             self.assertTrue(self.graph.revert(merge).complete)
             self.assertEqual(self.rows(FIRMS), [("Alder", count)])
 
-    def test_expired_history_falls_back_with_a_warning(self):
+    def test_expired_history_fails_and_a_tag_remains(self):
         self.start(SUM, FIND, branches=())
         self.graph.command("tag create", name="before")
         self.write(ADD(10), "ann")
@@ -397,9 +397,12 @@ class Versions(UndoCase):
         self.graph.command("cleanup", keep=1, yes=True)
         error = self.fails(braid.GoneError, self.graph.revert, actor="ann", since="before")
         self.assertIn("to=", error.details["remedy"])
-        with self.assertWarnsRegex(braid.QueryWarning, "has expired"):
-            self.assertFalse(self.graph.revert("mistake").complete)
-        self.assertEqual(self.rows(FIRMS), [("Alder", 601)])
+        for options in ({}, {"dry_run": True}, {"request": True}, {"strategy": "theirs"}):
+            error = self.fails(braid.GoneError, self.graph.revert, "mistake", **options)
+            self.assertIn("to=", error.details["remedy"])
+        self.assertEqual(self.rows(FIRMS), [("Alder", 611)])
+        self.graph.revert(to="before")
+        self.assertEqual(self.rows(FIRMS), [("Alder", 1)])
 
     def test_a_change_of_types_is_inverted(self):
         self.start(schema="node Firm { name: String @key }")
@@ -419,7 +422,7 @@ class Versions(UndoCase):
         self.assertEqual((self.rows("MATCH (u:User) RETURN properties(u)"), self.size()),
                          ([({"email": "x", "name": "Ann"},)], (2, 0)))
 
-    def test_a_fork_that_followed_an_undone_join_falls_back(self):
+    def test_a_fork_that_followed_an_undone_join_fails_the_revert(self):
         one, _ = self.start(EMAILS)
         self.write("CREATE (:User {email: 'x'})")
         one.execute("CREATE (:User {email: 'x', name: 'Ann'})")
@@ -427,8 +430,9 @@ class Versions(UndoCase):
         self.graph.command("branch join", source="one")
         merge = self.graph.merge("one").commit
         self.graph.merge("fork")
-        with self.assertWarnsRegex(braid.QueryWarning, "a join"):
-            self.assertFalse(self.graph.revert(merge, dry_run=True).complete)
+        head = self.head()
+        self.assertIn("a join", str(self.fails(braid.UnsupportedError, self.graph.revert, merge)))
+        self.assertEqual(self.head(), head)
 
     def test_erased_rows_never_return(self):
         self.start("CREATE (:Person {name: 'Ada'})-[:Knows]->(:Person {name: 'Bob'})",

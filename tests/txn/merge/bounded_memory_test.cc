@@ -111,15 +111,15 @@ TEST_F(BoundedMemory, SmallCommitDeletedWideRowsThenReverted) {
   EXPECT_EQ(count_matches(graph(), "(:Item)"), kRows);
 }
 
-TEST_F(BoundedMemory, SharedRowsDoNotFitThenTheRevertIsIncomplete) {
+TEST_F(BoundedMemory, SharedRowsDoNotFitThenTheRevertFails) {
   load(kSchema);
   ASSERT_GOOD(run_cypher(graph(), "MATCH (i:Item) SET i.count = -1"));
   ASSERT_GOOD(run_cypher(graph(), "MATCH (i:Item {slug: 'i005'}) SET i.note = 'later'"));
 
   const auto reverted = limited().revert("main~1");
-  ASSERT_GOOD(reverted);
-  EXPECT_FALSE(reverted->undo->is_complete);
-  EXPECT_EQ(count_matches(graph(), "(:Item {count: 5, note: 'later'})"), 1);
+  ASSERT_FALSE(reverted.ok());
+  EXPECT_EQ(reverted.error().code(), ErrorCode::resource_limit);
+  EXPECT_EQ(count_matches(graph(), "(:Item {count: -1})"), kRows);
 }
 
 TEST_F(BoundedMemory, SmallCommitDeletedWideRowsThenMerged) {
