@@ -102,7 +102,6 @@ class MergedHeads {
     BRAID_ASSIGN(ThreeWayResult merged,
                  three_way({std::move(inputs), changes_, history, &joined_, &overtaken}, decisions,
                            context));
-    if (!overtaken.warning.empty()) merged.plan.result.warnings.push_back(overtaken.warning);
     // Only a plan that will be committed has a lock.
     if (merged.plan.commit && context.lock != nullptr) {
       BRAID_TRY(append_merge_marks(merged, marks));

@@ -5,6 +5,8 @@
 #include <deque>
 #include <utility>
 
+#include "base/util/references.h"
+#include "txn/merge/undo_exactness.h"
 #include "txn/merge/undo_history.h"
 
 namespace braid::merge::undo {
@@ -98,6 +100,27 @@ class Overtaking {
   std::map<RowKey, MaybeRow> rows_;
 };
 
+/// Whether only one side has undos, and the other has written none of their rows.
+Result<bool> is_undo_undisturbed(const history::Store& store, const history::CommitView& target,
+                                 Position source) {
+  CommitGraph graph(store, *target.root);
+  Versions versions(graph, target);
+  BRAID_ASSIGN(const Divergence sides, graph.diverge({target.branch.head->position}, source, {}));
+  Sides<std::vector<const Commit*>> undos;
+  Sides<std::vector<const Commit*>> writers;
+  for (const Side side : {kOurs, kTheirs}) {
+    for (const Position position : side == kOurs ? sides.own : sides.brought) {
+      BRAID_ASSIGN(const Commit* const commit, graph.at(position));
+      if (!commit->joined.empty()) return false;  // one row may have several ids
+      if (commit->is_undo()) undos[side].push_back(commit);
+      if (!commit->is_merge()) writers[side].push_back(commit);
+    }
+  }
+  if (!undos[kOurs].empty() && !undos[kTheirs].empty()) return false;
+  const Side undoing = undos[kOurs].empty() ? kTheirs : kOurs;
+  return are_disjoint(versions, undos[undoing], writers[opposite(undoing)]);
+}
+
 bool has_same_columns(const schema::RecordType& one, const schema::RecordType& other) {
   return std::ranges::equal(one.properties, other.properties, {}, &schema::Property::id,
                             &schema::Property::id);
@@ -111,17 +134,20 @@ Result<OvertakenRows> find_overtaken_rows(const history::Store& store, const Mer
   if (!ours || !theirs) return OvertakenRows();
   BRAID_ASSIGN(const bool may_be, may_be_overtaken(*ours, *theirs));
   if (!may_be) return OvertakenRows();
-  auto rows = Overtaking(store, *commits.ours->commits().front(),
-                         commits.theirs->commits().front()->branch.head->position)
-                  .run();
+  const history::CommitView& target = *commits.ours->commits().front();
+  const Position source = commits.theirs->commits().front()->branch.head->position;
+  auto rows = Overtaking(store, target, source).run();
   if (rows) return OvertakenRows{.rows = *std::move(rows)};
-  if (!is_obstacle(rows.error()) && rows.error().code() != ErrorCode::resource_limit)
-    return rows.error();
-  return OvertakenRows{
-      .warning =
-          "a revert on one side may take back what the other side has repeated; that cannot be "
-          "checked: " +
-          rows.error().message()};
+  if (!prevents_recomputing(rows.error())) return rows.error();
+  const Result<bool> is_undisturbed = is_undo_undisturbed(store, target, source);
+  if (!is_undisturbed && !prevents_recomputing(is_undisturbed.error()))
+    return is_undisturbed.error();
+  if (is_undisturbed && *is_undisturbed) return OvertakenRows();
+  return cannot_recompute(rows.error(),
+                          "a revert on one side may take back what the other side has repeated, "
+                          "and that cannot be checked",
+                          "make the source's change again on a new branch of the target, with "
+                          "\"<@revert>\", \"<@cherry-pick>\" or a statement"_refs);
 }
 
 Status correct_overtaken_rows(const OvertakenRows& overtaken, const CorrectedSides& sides,

@@ -9,7 +9,6 @@
 #pragma once
 
 #include <map>
-#include <string>
 #include <vector>
 
 #include "txn/merge/draft.h"
@@ -21,11 +20,10 @@ namespace braid::merge::undo {
 struct OvertakenRows {
   /// What the merge must give, in the tables and columns of ours.
   std::map<RowKey, MaybeRow> rows = {};
-  /// Not empty if the history cannot be computed again.
-  std::string warning = {};
 };
 
-/// Reads no commit unless one side has an undo, and the other a merge or an undo.
+/// Reads no commit unless one side has an undo, and the other a merge or an undo. Fails if the
+/// rows cannot be computed again, unless the other side has written none of them.
 Result<OvertakenRows> find_overtaken_rows(const history::Store& store, const MergeInputs& commits,
                                           const SideHistory& history);
 
