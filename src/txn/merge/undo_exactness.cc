@@ -16,7 +16,7 @@ bool prevents_recomputing(const Error& error) {
 
 Error cannot_recompute(const Error& cause, std::string_view problem, std::string_view remedy) {
   const std::string* const resource = cause.detail("resource");
-  const bool lacks_memory = resource != nullptr && resource->starts_with("memory");
+  const bool lacks_memory = resource != nullptr && resource->ends_with("memory_bytes");
   if (cause.code() == ErrorCode::resource_limit && !lacks_memory) return cause;
   std::string message = std::string(problem) + ": ";
   std::string advice;

@@ -90,7 +90,7 @@ class Omissions(UndoCase):
         undo = side.revert(deposit).commit
         picked = self.graph.create_branch("picked")
         picked.cherry_pick(undo)
-        self.fails(braid.MergeConflictsError, picked.revert, deposit)
+        self.fails(braid.UnsupportedError, picked.revert, deposit)
         self.graph.revert(deposit)
         self.fails(braid.MergeConflictsError, self.graph.merge, side)
 
@@ -168,6 +168,21 @@ class OvertakenUndos(UndoCase):
             self.assertTrue(request.check().ready)
             self.graph.merge(request.source)
             self.assert_alder_is_only_bobs()
+
+    def test_a_merge_that_cannot_be_checked_fails_and_changes_nothing(self):
+        bob, ann = self.begin()
+        request = self.graph.request(self.graph.revert(ann, request=True).request)
+        self.graph.merge(bob)
+        self.graph.delete_branch("agent0")
+        self.graph.delete_branch("bob")
+        for _ in range(3):
+            self.write("CREATE (:Note)")
+        self.graph.command("optimize")
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.assertFalse(request.check().ready)
+        error = self.fails(braid.GoneError, self.graph.merge, request.source)
+        self.assertIn("cannot be checked", str(error))
+        self.assertEqual(self.rows(FIRMS), [("Alder", None)])
 
     def test_two_undos_each_keep_the_row_for_the_other_agent(self):
         bob, ann = self.begin()
