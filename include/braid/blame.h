@@ -28,8 +28,5 @@ struct PropertyBlame {
 /// One entry for each property that is not null. Needs the action `read`. `not_found` if the row
 /// does not exist or is hidden; `bad_request` for an unknown type, and for a key of several rows.
 Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName& row);
-/// Also appends a warning if the id selected a schemaless row that lacks the given label.
-Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName& row,
-                                         std::vector<std::string>& warnings);
 
 }  // namespace braid

@@ -34,8 +34,6 @@ struct ReviewReceipt {
   /// Comment::id, or 0.
   std::uint64_t comment = 0;
   Receipt receipt = {};
-  /// Not empty if the id of a new comment selected a schemaless row that lacks the given label.
-  std::vector<std::string> warnings = {};
 };
 
 struct UndoRequest {

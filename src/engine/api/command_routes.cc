@@ -11,7 +11,6 @@
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/row_warnings.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
@@ -80,8 +79,6 @@ class CommandCall final : public ServedCall {
     if (!outcome) return fail(without_location(outcome.error()));
     if (result_ && arguments().has(kRejectsOption))
       json::set(*result_, "rejected_rows", std::move(rejected_));
-    if (result_ && !row_warnings_.empty())
-      json::set(*result_, "warnings", std::move(row_warnings_));
     if (const auto code = failure()) {
       ErrorCode shown = ErrorCode::constraint_violation;
       const ErrorKind kind = kind_of(*code);
@@ -106,8 +103,6 @@ class CommandCall final : public ServedCall {
   void notify(const ops::Notice& notice) const override {
     constexpr std::size_t kBytesMax = 1024;
     constexpr std::size_t kNoticesMax = 6;
-    if (const auto* const warning = ops::row_warning_in(notice))
-      row_warnings_.emplace_back(*warning);
     const std::string text = outer().without_location(text_of(notice));
     if (text.size() <= kBytesMax && notices_.size() < kNoticesMax)
       notices_.emplace_back("Braid-Notice", ops::printable(text.substr(0, text.rfind('\n'))));
@@ -143,7 +138,7 @@ class CommandCall final : public ServedCall {
 
   Status send_rows(const QueryResult& rows, bool continues) override {
     if (ops::format_of(arguments()) != ops::Format::json || !is_first() ||
-        (rows.rows.size() > kHeldRowsMax && row_warnings_.empty()))
+        rows.rows.size() > kHeldRowsMax)
       return Call::send_rows(rows, continues);
     Value::List objects;
     for (const auto& row : rows.rows) objects.emplace_back(Value::Object{rows.columns, row});
@@ -199,8 +194,6 @@ class CommandCall final : public ServedCall {
   std::string type_;
   Value::List rejected_;
   mutable Headers notices_;
-  /// They qualify the result, so a JSON result has them too.
-  mutable Value::List row_warnings_;
   /// The only result so far.
   mutable std::optional<Value::Object> result_;
   mutable std::string bytes_;

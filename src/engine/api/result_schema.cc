@@ -94,7 +94,6 @@ Value::Object table_schema(returns::Shape row) {
   const returns::Member members[] = {
       {"columns", returns::kTexts, "The rows have these columns, in this order."},
       {"rows", returns::kObjects, "Each row has a member for each column.", row},
-      returns::kRowWarnings,
       returns::kOmitted};
   return spelled_out(members);
 }

@@ -56,12 +56,6 @@ Result<BlamedRow> blamed_row(const table::Image& image, const RowName& row) {
 }  // namespace
 
 Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName& row) {
-  std::vector<std::string> warnings;
-  return blame(snapshot, row, warnings);
-}
-
-Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName& row,
-                                         std::vector<std::string>& warnings) {
   return engine::guarded([&]() -> Result<std::vector<PropertyBlame>> {
     BRAID_ASSIGN(const auto* const read, engine::authorised_core(snapshot, Action::kRead));
     BRAID_ASSIGN(const auto root, read->core()->root());
@@ -79,7 +73,6 @@ Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName
       out.push_back({std::move(one.property), std::move(one.value), *one.commit,
                      one.merge ? std::optional(*one.merge) : std::nullopt, one.is_complete});
     }
-    engine::warn_of_label(row, found, warnings);
     return out;
   });
 }

@@ -45,10 +45,7 @@ Result<RowHistory> Graph::row_history(const RowName& row, const HistoryOptions& 
   const auto read = [&](const auto& store, const auto& root) -> Result<RowHistory> {
     BRAID_ASSIGN(const history::Revision at, history::start_of(store, *root, options));
     BRAID_ASSIGN(const engine::FoundRow found, engine::resolve_past_row(store, *root, at, row));
-    BRAID_ASSIGN(RowHistory past,
-                 history::row_history(store, *root, {row.type, found.id, row.is_edge}, options));
-    engine::warn_of_label(row, found, past.warnings);
-    return past;
+    return history::row_history(store, *root, {row.type, found.id, row.is_edge}, options);
   };
   return engine::run_read(*this, {need::revision(options.revision, options.branch)}, read);
 }

@@ -143,10 +143,7 @@ Result<Lineage> read_lineage(const Snapshot& snapshot, const RowName& row) {
     const history::Store store = history::seen_by(core.core()->store(), core.caller().get());
     BRAID_ASSIGN(const engine::FoundRow found,
                  engine::resolve_past_row(store, core.root(), core.branch().head, row));
-    BRAID_ASSIGN(Lineage writes,
-                 lineage.read(core.root(), core.branch(), {row.type, found.id, row.is_edge}));
-    engine::warn_of_label(row, found, writes.warnings);
-    return writes;
+    return lineage.read(core.root(), core.branch(), {row.type, found.id, row.is_edge});
   });
 }
 

@@ -64,7 +64,7 @@ class NameMatcher {
  private:
   RowFit fit_of(const std::string& id, std::span<const std::string> labels,
                 const Value::Object& properties) const {
-    if (!keys_.fits(labels)) return id == name_.id ? RowFit::kId : RowFit::kNone;
+    if (!keys_.fits(labels)) return RowFit::kNone;
     for (const std::string& tuple : keys_.tuples_of(properties)) {
       if (std::ranges::count(readings_, tuple, &LabelKeys::Reading::tuple) > 0) return RowFit::kKey;
     }
@@ -78,8 +78,11 @@ class NameMatcher {
   std::set<std::string> ids_;
 };
 
+/// Until a row fits, `best` has the name's id, and tells whether a row of another label has it.
 void keep_better_row(FoundRow& best, FoundRow other) {
-  if (other.fit < best.fit) best = std::move(other);
+  const bool has_only_the_id =
+      best.fit == RowFit::kNone && other.has_other_label && other.id == best.id;
+  if (other.fit < best.fit || has_only_the_id) best = std::move(other);
 }
 
 /// Finds the best row of one schemaless image.
@@ -90,7 +93,8 @@ class ImageSearch {
         image_(image),
         name_(name),
         type_(schemaless_table(image.schema(), name.is_edge)),
-        keys_(name.type, name.is_edge) {
+        keys_(name.type, name.is_edge),
+        best_{.id = name.id} {
     keys_.add(image.schema());
   }
 
@@ -241,7 +245,6 @@ class VersionSearch {
       for (auto at = numbers.first; at != numbers.second; ++at) {
         const NameMatcher& matcher = matchers_.at(at->second);
         FoundRow version = is_deletion ? matcher.match_deleted(row.id) : matcher.match(row);
-        if (version.fit == RowFit::kId) version.fit = RowFit::kNone;
         if (version.fit == RowFit::kNone && !version.has_other_label) continue;
         version.position = position;
         FoundRow& best = found_[at->second][row.id];
@@ -279,7 +282,7 @@ Result<FoundRow> best_past_version(const history::Store& store, const manifest::
                                    const RowName& row) {
   BRAID_ASSIGN(const RowHistory past,
                history::row_history(store, root, row, {.revision = at.id.to_string()}));
-  FoundRow best;
+  FoundRow best{.id = row.id};
   for (const RowHistory::Entry& entry : past.entries) {
     for (const auto* const state : {&entry.change.after, &entry.change.before}) {
       if (!*state) continue;
@@ -294,6 +297,23 @@ Result<FoundRow> best_past_version(const history::Store& store, const manifest::
 /// A text of the user or the graph, cut so that a message fits into an HTTP header.
 std::string shortened_name(std::string_view text) { return base::excerpt(text, 60); }
 
+Result<FoundRow> refuse_other_label(const RowName& name, FoundRow row) {
+  if (row.fit != RowFit::kNone || !row.has_other_label) return row;
+  const std::string_view noun = name.is_edge ? "type" : "label";
+  return Error(ErrorCode::not_found,
+               fmt::format(
+                   "there is no {} \"{}\"; the {} with this id has {}", shortened_name(name.type),
+                   shortened_name(name.id), name.is_edge ? "edge" : "node",
+                   row.labels.empty() ? "no label"
+                                      : fmt::format("the {} {}", noun, shortened_name(row.labels))))
+      .with("type", name.type)
+      .with("id", name.id)
+      .with("remedy", fmt::format("check the {} and the key, or select by the id alone with "
+                                  "{} <= '{}'> <= '{}'>"_refs,
+                                  noun, name.is_edge ? "<edge>"_refs : "<node>"_refs, kAnyLabel,
+                                  base::hint_name(name.id, "ID")));
+}
+
 }  // namespace
 
 Result<FoundRow> resolve_row(const history::Store& store,
@@ -304,7 +324,7 @@ Result<FoundRow> resolve_row(const history::Store& store,
     BRAID_ASSIGN(FoundRow found, ImageSearch(store, *image, name).run());
     keep_better_row(best, std::move(found));
   }
-  return best;
+  return refuse_other_label(name, std::move(best));
 }
 
 Result<FoundRow> resolve_past_row(const history::Store& store, const manifest::Root& root,
@@ -320,7 +340,7 @@ Result<FoundRow> resolve_past_row(const history::Store& store, const manifest::R
   } else if (view.error().code() != ErrorCode::history_reclaimed) {
     return view.error();
   }
-  if (best.fit < RowFit::kId) return best;
+  if (best.fit != RowFit::kNone) return best;
 
   keys.add(*schema);
   const NameMatcher matcher(keys, name);
@@ -331,7 +351,8 @@ Result<FoundRow> resolve_past_row(const history::Store& store, const manifest::R
     return Unit{};
   };
   for (const std::string& id : matcher.ids()) BRAID_TRY(consider(id));
-  if (best.fit < RowFit::kId || matcher.readings().empty()) return best;
+  if (best.fit != RowFit::kNone || matcher.readings().empty())
+    return refuse_other_label(name, std::move(best));
   // The stored versions only suggest ids. They may be hidden, or belong to another branch.
   BRAID_ASSIGN(const auto stored, find_stored_rows(store, root, {&schema, 1}, {&name, 1}));
   std::set<std::pair<Position, std::string>, std::greater<>> holders;
@@ -341,7 +362,7 @@ Result<FoundRow> resolve_past_row(const history::Store& store, const manifest::R
   for (const auto& [position, id] : holders) {
     if (best.fit != RowFit::kKey) BRAID_TRY(consider(id));
   }
-  return best;
+  return refuse_other_label(name, std::move(best));
 }
 
 Result<std::vector<std::map<std::string, FoundRow>>> find_stored_rows(
@@ -356,16 +377,6 @@ Result<std::vector<std::map<std::string, FoundRow>>> find_stored_rows(
     BRAID_TRY(search.run());
   }
   return found;
-}
-
-void warn_of_label(const RowName& name, const FoundRow& row, std::vector<std::string>& warnings) {
-  if (row.fit != RowFit::kId) return;
-  const std::string_view noun = name.is_edge ? "type" : "label";
-  warnings.push_back(fmt::format(
-      "the {} with the id \"{}\" was selected, but it has {}, not {}",
-      name.is_edge ? "edge" : "node", shortened_name(row.id),
-      row.labels.empty() ? "no label" : fmt::format("the {} {}", noun, shortened_name(row.labels)),
-      shortened_name(name.type)));
 }
 
 Error ambiguous_name(const RowName& name, std::span<const FoundRow> rows) {

@@ -22,7 +22,6 @@ enum class RowFit : std::uint8_t {
   kKey,         ///< it has the label, and the text is its key
   kLabelAndId,  ///< it has the label, and the text is its id
   kSpacedId,    ///< it has the label, and its id is the text in an ID space of the label
-  kId,          ///< the text is its id, but it lacks the label
   kNone,
 };
 
@@ -39,7 +38,8 @@ struct FoundRow {
 
 /// Returns the best row of the images, and of equally good ones the first. Without any, the id is
 /// the name's. Hidden rows count as absent. `bad_request` if the text is a key of several rows in
-/// one image, and the id of none of them.
+/// one image, and the id of none of them; `not_found` if it is only the id of a row that lacks the
+/// label.
 Result<FoundRow> resolve_row(const history::Store& store,
                              std::span<const table::Image* const> images, const RowName& name);
 /// The same at a commit. If no row there fits with its label, it also considers the versions in the
@@ -54,8 +54,6 @@ Result<std::vector<std::map<std::string, FoundRow>>> find_stored_rows(
     const history::Store& store, const manifest::Root& root,
     std::span<const schema::Schema* const> schemas, std::span<const RowName> names);
 
-/// Appends a warning if the row lacks the name's label.
-void warn_of_label(const RowName& name, const FoundRow& row, std::vector<std::string>& warnings);
 /// `bad_request` {type, id, ids}. Its remedy gives a name for each row.
 Error ambiguous_name(const RowName& name, std::span<const FoundRow> rows);
 

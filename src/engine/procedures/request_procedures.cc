@@ -234,7 +234,7 @@ BoundCommand review_command(bool has_comment, Write write) {
     std::vector<Value> row(has_comment ? 2 : 1);
     row.front() = count_cell(done.number);
     if (has_comment && done.comment != 0) row.back() = count_cell(done.comment);
-    return StatementResult{done.receipt, {{}, one_row(std::move(row)), done.warnings}};
+    return StatementResult{done.receipt, {{}, one_row(std::move(row))}};
   }};
 }
 

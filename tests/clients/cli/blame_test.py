@@ -331,19 +331,18 @@ class LabelsAndKeys(BlameCase):
         self.loaded = self.json("load --infer --type Product --data -",
                                 data="id,name\n1,Bolt\n2,Nut\n")["commit"]
 
-    def run_checked(self, command, *more, warning=None):
+    def run_checked(self, command, *more):
         done = self.start(command, *more, "--json")
         self.assertEqual(done.returncode, 0, done.stderr)
-        warnings = [line["warning"] for line in lines_of(done.stderr) if "warning" in line]
-        self.assertEqual([warning in text for text in warnings], [True] if warning else [])
+        self.assertEqual([line for line in lines_of(done.stderr) if "warning" in line], [])
         return json.loads(done.stdout)
 
-    def name_of(self, options, *more, warning=None):
-        rows = self.run_checked(f"blame {options}", *more, warning=warning)["rows"]
+    def name_of(self, options, *more):
+        rows = self.run_checked(f"blame {options}", *more)["rows"]
         return next(row["value"] for row in rows if row["property"] == "name")
 
-    def logged_ids(self, options, warning=None):
-        rows = self.run_checked(f"log {options}", warning=warning)["rows"]
+    def logged_ids(self, options):
+        rows = self.run_checked(f"log {options}")["rows"]
         return [row["row"]["id"] for row in rows]
 
     def test_the_planned_key_comes_before_the_id(self):
@@ -356,13 +355,15 @@ class LabelsAndKeys(BlameCase):
         self.assertEqual(write["commit"], self.loaded)
         self.refused("not_found", "blame --node Product 4")
 
-    def test_an_id_of_another_label_selects_with_a_warning(self):
-        warning = "Customer, not Product"
-        self.assertEqual(self.name_of("--node Product 3", warning=warning), "Cy")
-        self.assertEqual(self.name_of("--node Product 1 --at HEAD~1", warning=warning), "Ann")
-        self.run_checked("projection lineage --node Product 3", warning=warning)
+    def test_an_id_of_another_label_is_not_found(self):
+        for command in ("blame --node Product 3", "blame --node Product 1 --at HEAD~1",
+                        "projection lineage --node Product 3", "log --node Product 3"):
+            error = self.refused("not_found", command)
+            self.assertIn("has the label Customer", error["message"])
+            self.assertIn("--node '*'", error["details"]["remedy"])
         self.mutate("main", "MATCH (c:Customer {id: 3}) DELETE c")
-        self.assertEqual(self.logged_ids("--node Product 3", warning), ["3", "3"])
+        self.refused("not_found", "log --node Product 3")
+        self.assertEqual(self.logged_ids("--node * 3"), ["3", "3"])
 
     def test_a_created_row_is_found_on_its_branch_and_after_its_deletion(self):
         self.braid("branch create side")
@@ -374,7 +375,7 @@ class LabelsAndKeys(BlameCase):
         self.assertEqual(self.name_of("--node Product 3 --at side~1"), "Pin")
         self.assertEqual(self.logged_ids("--node Product 3 --branch side"), ["x", "x"])
         self.assertEqual(self.logged_ids("--node Product 1 --branch side"), ["~Product:1"] * 2)
-        self.assertEqual(self.logged_ids("--node Product 3", "Customer, not Product"), ["3"])
+        self.refused("not_found", "log --node Product 3")
 
     def test_constraints_give_keys_to_nodes_and_edges(self):
         for rule in ("(s:Shop) REQUIRE s.code IS UNIQUE", "(s:Shop) REQUIRE s.rank IS UNIQUE",
@@ -403,11 +404,14 @@ class LabelsAndKeys(BlameCase):
             self.put(branch, {"type": "Product", "id": branch, "data": {"id": 8, "name": "Peg"}})
         self.braid("request open side --title Names")
         self.run_checked("request comment 1 deleted --node Product 2")
-        self.run_checked("request comment 1 other --node Product 3", warning="Customer, not")
+        self.refused("not_found", "request comment 1 other --node Product 3")
+        self.run_checked("request comment 1 other --node * 3")
         self.assertEqual([each["row"]["id"] for each in self.json("request show 1")["comments"]],
                          ["~Product:2", "3"])
         self.run_checked("branch discard side --node Product 1 --node Product 2")
-        self.run_checked("branch discard side --node Product 3", warning="Customer, not Product")
+        self.refused("not_found", "branch discard side --node Product 3")
+        self.refused("not_found", "branch join side --node Product 8 3")
+        self.run_checked("branch discard side --node * 3")
         self.run_checked("branch join side --node Product 8 8")
         self.assertEqual({row["id"]: row["data"]["name"] for row in self.export("--branch side")},
                          {"1": "ANN", "2": "BOB", "3": "Cy", "~Product:1": "Bolt",

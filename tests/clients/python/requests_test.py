@@ -109,7 +109,7 @@ class OtherLabels(FolderCase):
                                       {"row": {"type": "Product", "id": "1"}}),
                 lambda: graph.execute("CALL braid.branch.discard('draft', $options)",
                                       {"options": {"node": ["Product", "1"]}})):
-            with self.assertWarnsRegex(braid.QueryWarning, "Customer, not Product"):
+            with self.assertRaises(braid.NotFoundError):
                 call()
 
 

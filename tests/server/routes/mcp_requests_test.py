@@ -130,11 +130,12 @@ class Requests(ServerCase):
         self.assertTrue(self.tool("request_check", request=1)["checks"][0]["passed"])
         self.assertEqual(self.json("audit"), before)
 
-    def test_a_row_with_another_label_is_reported(self) -> None:
+    def test_a_row_with_another_label_is_not_found(self) -> None:
         self.create("schemaless", [{"type": "Customer", "id": "1", "data": {"name": "Ann"}}])
         for name in ("blame", "projection_lineage"):
-            [warning] = self.tool(name, node=["Product", "1"])["warnings"]
-            self.assertIn("Customer, not Product", warning)
+            result = self.call_tool(name, {"node": ["Product", "1"]})["result"]
+            self.assertTrue(result["isError"])
+            self.assertIn("not_found", str(result))
 
     def test_large_requests_stay_readable(self) -> None:
         self.write("UNWIND range(1, 15) AS n "

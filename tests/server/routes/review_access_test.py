@@ -207,18 +207,17 @@ class SchemalessRowRules(RowRules):
         row = {"node": ["Doc", "n"], "branch": "side"}
         self.assertIn(CANARY, str(self.ask("admin", "blame", **row)))
         for path in ("blame", "log"):
-            [warning] = self.ask("restricted", path, **row)["warnings"]
-            self.assertIn("Note, not Doc", warning)
-            self.assertNotIn("warnings", self.ask("restricted", path, node=["Doc", "open"],
-                                                  branch="side"))
-        self.ask("restricted", "request/comment", request=1, text="c", node=["Doc", "n"])
-        [comment] = self.ask("restricted", "request/show", request=1)["comments"]
-        self.assertEqual(comment["row"]["id"], "n")
+            answer = self.attempt("restricted", path, **row)
+            self.assertEqual(answer.status, 404)
+            self.assertIn("has the label Note", str(answer.json()))
+            self.ask("restricted", path, node=["Doc", "open"], branch="side")
+        self.assertEqual(self.attempt("restricted", "request/comment", request=1, text="c",
+                                      node=["Doc", "n"]).status, 404)
         self.ask("admin", "mutate", branch="side",
                  query="MATCH (d:Doc {code: 'n'}) DETACH DELETE d")
-        for actor, wanted in (("admin", CANARY), ("restricted", "n")):
-            self.assertEqual({each["row"]["id"] for each in self.ask(actor, "log", **row)["rows"]},
-                             {wanted})
+        self.assertEqual({each["row"]["id"] for each in self.ask("admin", "log", **row)["rows"]},
+                         {CANARY})
+        self.assertEqual(self.attempt("restricted", "log", **row).status, 404)
         hidden = self.attempt("restricted", "blame", node=["Note", CANARY])
         self.assertEqual((hidden.status, b"Doc" in hidden.body), (404, False))
 

@@ -170,17 +170,13 @@ Result<ReviewReceipt> comment(Graph& graph, std::uint64_t number, std::string_vi
                                     {"is_edge", about.is_edge}});
     };
     // The comment stores the row's id. A retry is compared with the name as it was written.
-    engine::FoundRow found;
     const auto resolve = [&](Value::Object& arguments) -> Status {
       if (!row) return Unit{};
-      BRAID_ASSIGN(found, to.find_row(about));
+      BRAID_ASSIGN(const engine::FoundRow found, to.find_row(about));
       arguments = fields_for(about.type == engine::kAnyLabel ? found.labels : about.type, found.id);
       return Unit{};
     };
-    BRAID_ASSIGN(ReviewReceipt done,
-                 to.submit("comment", fields_for(about.type, about.id), resolve));
-    engine::warn_of_label(about, found, done.warnings);
-    return done;
+    return to.submit("comment", fields_for(about.type, about.id), resolve);
   };
   return write_to_request(graph, number, options, work);
 }

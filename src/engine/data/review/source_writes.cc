@@ -165,7 +165,6 @@ std::string identity_of_join(const Join& what) {
 // The merge base has the rows that the branch has deleted.
 Result<merge::MergePlan> plan_named_discard(const history::Store& store,
                                             const history::CommitView& source, Discard what) {
-  std::vector<std::string> warnings;
   if (source.image.schema().is_schemaless() && !what.rows.empty()) {
     BRAID_ASSIGN(const auto* const target, history::find_branch(*source.root, what.target));
     BRAID_ASSIGN(const history::Revision commit,
@@ -176,21 +175,16 @@ Result<merge::MergePlan> plan_named_discard(const history::Store& store,
     for (RowName& row : what.rows) {
       BRAID_ASSIGN(const engine::FoundRow found,
                    engine::resolve_row(store, std::array{&now, &before}, row));
-      engine::warn_of_label(row, found, warnings);
       row.id = found.id;
     }
   }
-  BRAID_ASSIGN(merge::MergePlan plan, merge::plan_discard(store, source, what));
-  plan.result.warnings = std::move(warnings);
-  return plan;
+  return merge::plan_discard(store, source, what);
 }
 
 Result<merge::MergePlan> plan_named_join(const history::Store& store,
                                          const history::CommitView& source, Join what) {
-  std::vector<std::string> warnings;
   const auto resolve = [&](const table::Image& image, const RowName& row) -> Result<std::string> {
     BRAID_ASSIGN(const engine::FoundRow found, engine::resolve_row(store, std::array{&image}, row));
-    engine::warn_of_label(row, found, warnings);
     return found.id;
   };
   if (source.image.schema().is_schemaless() && !what.pairs.empty()) {
@@ -202,9 +196,7 @@ Result<merge::MergePlan> plan_named_join(const history::Store& store,
       BRAID_ASSIGN(target_id, resolve(theirs, {row.type, target_id, row.is_edge}));
     }
   }
-  BRAID_ASSIGN(merge::MergePlan plan, merge::plan_join(store, source, what));
-  plan.result.warnings = std::move(warnings);
-  return plan;
+  return merge::plan_join(store, source, what);
 }
 
 // With a key, the reviewed rows would have merged in the same way.

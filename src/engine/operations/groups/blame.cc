@@ -6,7 +6,6 @@
 
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/row_warnings.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/rows.h"
 #include "engine/operations/vectors.h"
@@ -38,9 +37,7 @@ std::string short_text(const Value& value, Vectors shown) {
 Status run_blame(Call& call) {
   const Arguments& arguments = call.arguments();
   BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
-  std::vector<std::string> warnings;
-  BRAID_ASSIGN(std::vector<PropertyBlame> all, blame(snapshot, named_row(arguments), warnings));
-  warn_of_rows(call, warnings);
+  BRAID_ASSIGN(std::vector<PropertyBlame> all, blame(snapshot, named_row(arguments)));
   QueryResult result;
   result.columns = {"property", "value",     "commit",       "actor",   "time",
                     "purpose",  "merged_by", "merge_commit", "complete"};

@@ -9,7 +9,6 @@
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/reports.h"
-#include "engine/operations/row_warnings.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/commit_graph.h"
 #include "engine/operations/text/text.h"
@@ -60,7 +59,6 @@ base::MarkedText check_log(const Arguments& arguments) {
 }
 
 Status reply_row_history(Call& call, const RowHistory& row) {
-  warn_of_rows(call, row.warnings);
   if (row.is_truncated)
     call.note("cleanup has removed earlier history; the list may be incomplete");
   std::string text;

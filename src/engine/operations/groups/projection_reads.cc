@@ -6,7 +6,6 @@
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/reports.h"
-#include "engine/operations/row_warnings.h"
 #include "engine/operations/table.h"
 #include "engine/operations/words.h"
 
@@ -132,7 +131,6 @@ Status run_lineage(Call& call) {
   const Arguments& arguments = call.arguments();
   BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   BRAID_ASSIGN(const Lineage lineage, read_lineage(snapshot, named_row(arguments)));
-  warn_of_rows(call, lineage.warnings);
   if (lineage.is_truncated)
     call.note("cleanup has removed earlier history; the list may be incomplete");
   QueryResult rows{audit_columns(), {}};

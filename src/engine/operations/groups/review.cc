@@ -9,7 +9,6 @@
 #include "engine/operations/progress_meter.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/review_reports.h"
-#include "engine/operations/row_warnings.h"
 #include "engine/operations/table.h"
 #include "engine/operations/words.h"
 
@@ -104,7 +103,6 @@ template <class Work>
 Status write_request(Call& call, const Work& work) {
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const review::ReviewReceipt done, work(graph, write_options_of(call.arguments())));
-    warn_of_rows(call, done.warnings);
     Value::Object object = columnar::make_fields({{"request", done.number}});
     if (done.comment != 0) append_field(object, "comment", done.comment);
     return call.reply_committed(review_receipt_object(call, std::move(object), done.receipt));
@@ -226,7 +224,6 @@ Status run_discard(Call& call) {
   how.branch = given.text(kSource);
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const MergeResult result, review::discard(graph, what, how));
-    warn_of_rows(call, result.warnings);
     return call.reply_committed(call.report_receipt(result.receipt.value_or(Receipt{})));
   });
 }
@@ -245,7 +242,6 @@ Status run_join(Call& call) {
   how.branch = given.text(kSource);
   const auto work = [&](Graph& graph) -> Status {
     BRAID_ASSIGN(const MergeResult result, review::join(graph, what, how));
-    warn_of_rows(call, result.warnings);
     Value::Object object = result.receipt ? call.report_receipt(*result.receipt)
                                           : columnar::make_fields({{"dry_run", true}});
     if (wants_json(given)) append_field(object, "joined", row_pairs_object(result.duplicates));

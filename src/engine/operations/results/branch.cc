@@ -65,14 +65,13 @@ constexpr Member kResolved[] = {
 constexpr Member kAborted[] = {{"branch", kText, "The merge into this branch was discarded."},
                                {"aborted", kFlag, "The member is always true."}};
 
-constexpr Member kDiscarded[] = {with(kReceipt), kRowWarnings};
+constexpr Member kDiscarded[] = {with(kReceipt)};
 
 constexpr Member kJoined[] = {
     maybe_with(kReceipt),
     kWasDryRun,
     {"joined", kObject, "These rows of the branch take the ids of their matches in the target.",
-     kRowPairs},
-    kRowWarnings};
+     kRowPairs}};
 
 constexpr Member kNamedCheck[] = {
     {"name", kText, "The check has this name."},
@@ -98,8 +97,7 @@ constexpr Member kRequestWritten[] = {
     kRequestNumber,
     {"comment", maybe(kInteger),
      "If the write concerns a comment or a verdict, that has this number."},
-    with(kReviewReceipt),
-    kRowWarnings};
+    with(kReviewReceipt)};
 
 constexpr Member kRequestSummary[] = {
     kRequestNumber,

@@ -136,8 +136,7 @@ constexpr Member kErased[] = {
     {"namesakes", maybe(kObjects), "These remaining rows may be other versions of the erased ones.",
      kRowName},
     {"derived_ids", maybe(kObjects),
-     "The ids of these remaining rows can confirm a guess of an erased value.", kRowName},
-    kRowWarnings};
+     "The ids of these remaining rows can confirm a guess of an erased value.", kRowName}};
 
 constexpr Member kErasure[] = {
     {"position", kInteger, "The erasure has this position in the log."},

@@ -22,9 +22,6 @@ inline constexpr Member kWasDryRun{
 inline constexpr Member kOmitted{
     "omitted_vectors", maybe(kTexts),
     "The vectors of these members or properties were left out, as requested."};
-inline constexpr Member kRowWarnings{
-    "warnings", maybe(kTexts),
-    "Over HTTP, these warnings name the selected rows that lack the given label."};
 
 inline constexpr Member kRowCounts[] = {
     {"nodes_inserted", kInteger, "This many nodes were inserted."},
