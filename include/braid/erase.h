@@ -16,8 +16,9 @@ namespace braid {
 
 /// Set either `actor_name`, or `row`, `rows` or both.
 struct EraseOptions {
-  /// An edge, or a node with every edge that ever had it as an endpoint. Its `id` is the row's id,
-  /// or its key as written: "2020-01-01" for a Date, a JSON array or object for a composite key.
+  /// An edge, or a node with its time series and every edge that ever had it as an endpoint. Its
+  /// `id` is the row's id, or its key as written: "2020-01-01" for a Date, a JSON array or object
+  /// for a composite key.
   std::optional<RowName> row = {};
   /// The actor's commits keep their pseudonym.
   std::optional<std::string> actor_name = {};
@@ -61,6 +62,8 @@ struct EraseReport {
   /// Remaining rows that MERGE created in one pattern with a row that is erased or has expired.
   /// Their ids can confirm a guess of its values, or of its endpoints.
   std::vector<RowName> derived_ids = {};
+  /// The time series of the nodes, including deleted ones that the history still holds.
+  std::uint64_t series = 0;
 };
 
 /// A logged erasure. The log does not identify an erased row.

@@ -210,7 +210,7 @@ Status Eraser::erase_returned_rows(const write::Gateway& gateway) {
   const auto root = core_.roots_.get();
   BRAID_TRY(refuse_unfinished_writes(*root));
   BRAID_TRY(core_.names_->remember(erasure_.principal, options_.actor));
-  BRAID_TRY(replace_history(gateway, *root, {}, {}, {}));
+  BRAID_TRY(replace_history(gateway, *root, {}, {}, {}, {}));
   return log->adopt_newest();
 }
 
@@ -230,12 +230,15 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   BRAID_ASSIGN(const ErasedJobs jobs, ErasedJobs::find(core_.store(), *root, entity, names));
   BRAID_ASSIGN(const ErasedComments comments,
                ErasedComments::find(core_.store(), *root, entity, names));
-  for (const NamedRow& name : names) {
+  BRAID_ASSIGN(const ErasedSeries series, ErasedSeries::find(core_.store(), *root, entity, names));
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const NamedRow& name = names[i];
     const auto is_found = [&](const TableRow& row) {
       return entity.has(row.first, row.second) || entity.endpoints.contains(row) ||
              jobs.mention(row) || comments.mention(row);
     };
-    if (std::ranges::none_of(name.candidates, is_found)) report_.unmatched.push_back(name.written);
+    if (std::ranges::none_of(name.candidates, is_found) && !series.belong_to(i))
+      report_.unmatched.push_back(name.written);
     for (const auto& [row, namesake] : name.namesakes) {
       if (!entity.has(row.first, row.second)) report_.namesakes.push_back(namesake);
     }
@@ -243,11 +246,12 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   if (!report_.unmatched.empty())
     BRAID_TRY(refuse_unless_repeated(unmatched_rows(report_.unmatched)));
   report_.derived_ids = entity.derived_ids;
+  report_.series = series.count();
   report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;
   report_.erased.edges = erasure_.edges = entity.edges;
   if (options_.dry_run) return Unit{};
-  if (entity.nodes + entity.edges + jobs.ids().size() == 0 && comments.empty()) {
+  if (entity.nodes + entity.edges + jobs.ids().size() + series.count() == 0 && comments.empty()) {
     // A stored result or a mark may name a row that no version has.
     std::vector<state::StateWrite> marks;
     BRAID_TRY(ErasedMarks(core_.graph(), entity).append_removals(*root->state, marks));
@@ -257,7 +261,7 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   BRAID_TRY(note_pending());
   BRAID_ASSIGN(erasure_.hash_of_rows, hash_on_main(core_.store(), entity));
   BRAID_TRY(core_.names_->remember(erasure_.principal, options_.actor));
-  BRAID_TRY(replace_history(gateway, *root, entity, jobs, comments));
+  BRAID_TRY(replace_history(gateway, *root, entity, jobs, comments, series));
   report_.position = root->position.next();
   report_.data_files_rewritten = entity.files.size();
   return archive::archive_of(*core_.log_)->adopt_newest();
@@ -265,14 +269,14 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
 
 Status Eraser::replace_history(const write::Gateway& gateway, const manifest::Root& root,
                                const ErasedEntity& entity, const ErasedJobs& jobs,
-                               const ErasedComments& comments) {
+                               const ErasedComments& comments, const ErasedSeries& series) {
   env::Env& env = core_.env();
   fragments::FragmentStore::Operation operation(core_.fragments(),
                                                 env::make_ulid(env.clock, env.random));
   BRAID_ASSIGN(const FileReplacements files,
                FileReplacements::write(core_.fragments(), operation.id(), *root.layers, entity));
   const ErasedMarks marks(core_.graph(), entity);
-  const Redaction redaction{root, entity, files, jobs, comments, marks};
+  const Redaction redaction{root, entity, files, jobs, comments, series, marks};
   const auto request = std::make_shared<commit::ErasureRequest>();
   const std::shared_ptr<table::Layers> layers = files.replace(*root.layers, request->writes);
   layers->set_erased_at(root.position.next());

@@ -11,6 +11,7 @@ namespace braid::engine {
 
 class ErasedComments;
 class ErasedJobs;
+class ErasedSeries;
 class GraphCore;
 struct ErasedEntity;
 
@@ -34,7 +35,7 @@ class Eraser {
   Status erase_returned_rows(const write::Gateway& gateway);
   Status replace_history(const write::Gateway& gateway, const manifest::Root& root,
                          const ErasedEntity& entity, const ErasedJobs& jobs,
-                         const ErasedComments& comments);
+                         const ErasedComments& comments, const ErasedSeries& series);
   Status drop_projection_files(const table::Layers& kept) const;
 
   /// Deletes what the last erasure has replaced.

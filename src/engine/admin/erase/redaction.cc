@@ -7,6 +7,7 @@
 
 #include "base/value/fields.h"
 #include "braid/review_types.h"
+#include "braid/series_requests.h"
 #include "storage/state/keys.h"
 #include "storage/table/erased_rows.h"
 #include "txn/commit/domain_entries.h"
@@ -37,6 +38,10 @@ Result<std::string> redacted_effects(const Redaction& redaction, const std::stri
   }
   if (section.domain == review::kDomain) {
     BRAID_TRY(redaction.comments.redact(section));
+    return commit::encode(section);
+  }
+  if (section.domain == series::kDomain) {
+    redaction.series.redact(section);
     return commit::encode(section);
   }
   if (section.domain != kMergeStateName) return body;
@@ -169,7 +174,8 @@ Result<bool> Redaction::removes(std::string_view key, std::string_view value) co
              entity.is_endpoint(entry.edge_table, entry.direction, entry.endpoint);
     }
     case state::KeyFamily::mark: return marks.is_in_entry(key, value);
-    case state::KeyFamily::domain_entry: return is_chosen_value_entry(key, value);
+    case state::KeyFamily::domain_entry:
+      return is_chosen_value_entry(key, value) ? Result<bool>(true) : series.has_entry(key);
     default: return false;
   }
 }
@@ -186,6 +192,8 @@ Status Redaction::append_removals(std::vector<state::StateWrite>& writes) const 
     for (const auto& [table, ids] : entity.rows)
       BRAID_TRY(visit_state(*root.state, table_key_prefix(family, table), remove));
   }
+  if (series.count() > 0)
+    BRAID_TRY(visit_state(*root.state, state::domain_prefix(series::kDomain), remove));
   BRAID_TRY(marks.append_removals(*root.state, writes));
   BRAID_TRY(jobs.append_writes(*root.state, writes));
   BRAID_TRY(comments.append_writes(*root.state, writes));

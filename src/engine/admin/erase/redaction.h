@@ -10,6 +10,7 @@
 #include "engine/admin/erase/erased_comments.h"
 #include "engine/admin/erase/erased_jobs.h"
 #include "engine/admin/erase/erased_marks.h"
+#include "engine/admin/erase/erased_series.h"
 #include "engine/admin/erase/file_replacements.h"
 
 namespace braid::engine {
@@ -21,6 +22,7 @@ struct Redaction {
   const FileReplacements& files;
   const ErasedJobs& jobs;
   const ErasedComments& comments;
+  const ErasedSeries& series;
   const ErasedMarks& marks;
 
   /// Replaces section bodies and keeps their digests. Returns whether any has changed.

@@ -19,7 +19,7 @@
 namespace braid::ops::erase_group {
 namespace {
 
-constexpr Field kNode = rows_field("node", "Erase a node and its edges; repeatable");
+constexpr Field kNode = rows_field("node", "Erase a node, its edges and its series; repeatable");
 constexpr Field kEdge = rows_field("edge", "Erase an edge; repeatable");
 constexpr Field kData{
     .name = "data",
@@ -44,7 +44,7 @@ constexpr Field kDryRun = flag_field("dry_run", "Only report what would be erase
 
 constexpr const char* kNotReached =
     "backups, exports and other copies; values repeated in other rows, in domains other than jobs "
-    "or in commit metadata; readers that are still open";
+    "and the nodes' series, or in commit metadata; readers that are still open";
 
 Result<EraseOptions> erase_options_of(Call& call) {
   const Arguments& arguments = call.arguments();
@@ -88,6 +88,7 @@ Value::Object erase_object(const EraseReport& report) {
        {"nodes", report.erased.nodes},
        {"edges", report.erased.edges},
        {"names", report.erased.names},
+       {"series", report.series},
        {"jobs", std::move(jobs)},
        {"unmatched", row_name_list(report.unmatched)},
        {"records_rewritten", report.records_rewritten},

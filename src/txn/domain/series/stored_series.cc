@@ -14,13 +14,14 @@ namespace {
 using columnar::find_field_as;
 
 constexpr char kFirstPrefix = 'f';
+constexpr std::string_view kPointPrefix = "p";
 constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63U;
 constexpr std::size_t kNumberBytes = 8;
 
 Error damaged_series() { return {ErrorCode::corrupt, "stored time series data cannot be read"}; }
 
 std::string points_prefix(std::string_view node) {
-  base::ByteWriter writer("p");
+  base::ByteWriter writer{std::string(kPointPrefix)};
   writer.bytes(node);
   return std::move(writer).take();
 }
@@ -66,6 +67,11 @@ Status apply_points(std::string_view name, const std::string& prefix, const Valu
 }
 
 }  // namespace
+
+std::string_view node_of_entry(std::string_view key) {
+  if (key.empty()) return key;
+  return key.starts_with(kPointPrefix) ? base::ByteReader(key.substr(1)).bytes() : key.substr(1);
+}
 
 Result<Summary> decode_summary(std::string_view stored) {
   base::ByteReader reader(stored);

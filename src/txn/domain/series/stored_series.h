@@ -26,6 +26,8 @@ struct Summary {
   friend bool operator==(const Summary&, const Summary&) = default;
 };
 Result<Summary> decode_summary(std::string_view stored);
+/// The node in the key of an entry; empty for a series without one.
+std::string_view node_of_entry(std::string_view key);
 
 class StoredSeries {
  public:
