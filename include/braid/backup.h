@@ -105,10 +105,13 @@ struct RestoreOptions : CopyOptions {
   std::optional<std::uint64_t> backup = {};
   /// Restores as much as is intact of a damaged or partial backup, instead of failing.
   bool skip_damaged = false;
+  /// Allows the new graph to lack an erasure that any backup in the location has.
+  bool before_erasure = false;
 };
 
 /// `not_found` {restorable} for a commit or time that cannot be restored; `corrupt` for a damaged
-/// or partial backup; `bad_request` for a destination inside `location`. Otherwise as copy_graph().
+/// or partial backup; `bad_request` for a destination inside `location`; `precondition_failed` with
+/// the reason `erasure` if erased data would return. Otherwise as copy_graph().
 Result<CopyReport> restore_graph(std::string_view location, std::string_view destination,
                                  const RestoreOptions& options = {});
 
@@ -162,6 +165,8 @@ struct RepairOptions : CopyOptions {
   std::string rows_of = {};
   /// Recorded in the commits that a salvage adds.
   std::string actor = "unknown";
+  /// Allows a salvage to end before an erasure of rows.
+  bool before_erasure = false;
 };
 
 struct RepairReport {

@@ -219,6 +219,34 @@ class Backups(BackupCase):
         self.ask("restore b r")
         self.assertEqual(self.items("r"), [2, 3, 4])
 
+    def test_a_restore_does_not_undo_an_erasure_that_the_location_has(self):
+        first = self.add(1)
+        last = self.add(2)
+        self.ask("backup g b")
+        self.ask("erase g --node Item i1 --yes")
+        self.ask("backup g b")
+        for is_cleaned in (False, True):
+            for point in (f"--at {first}", "--backup 1", f"--backup 1 --at {last}",
+                          f"--at {first} --skip-damaged", "--backup 1 --skip-damaged"):
+                self.fails("precondition_failed", f"restore b r {point}")
+            if not is_cleaned:
+                self.ask(f"restore b erased --at {last}")
+                self.assertEqual(self.items("erased"), [2])
+                self.add(3)
+                self.ask("cleanup g --keep 1 --yes")
+                self.ask("backup g b")
+        self.ask(f"restore b r --at {first} --before-erasure")
+        self.assertEqual(self.items("r"), [1])
+
+    def test_an_older_backup_does_not_bring_back_an_erased_name(self):
+        first = self.ask(f"mutate g {insert(1)} --as erased-actor")["commit"]
+        self.ask("backup g b")
+        self.ask("erase g --actor-name erased-actor --yes")
+        self.ask("backup g b")
+        self.fails("precondition_failed", "restore b r --backup 1")
+        self.ask(f"restore b r --at {first}")
+        self.assertNotIn("erased-actor", self.text("log r --json"))
+
     def test_erased_values_leave_with_pruning(self):
         self.add(1, note="erased-value")
         kept = self.ask(f"mutate g {insert(2)} --as erased-actor")["commit"]
@@ -228,7 +256,7 @@ class Backups(BackupCase):
         self.ask("erase g --node Item i1 --yes")
         last = self.add(3)
         self.ask("backup g b")
-        self.ask(f"restore b old --at {kept}")
+        self.ask(f"restore b old --at {kept} --before-erasure")
         self.assertNotIn("erased-actor", self.text("log old --json"))
         self.assertTrue(self.holds("erased-value") and self.holds("erased-actor"))
         self.ask("backups prune b --keep 1 --yes")

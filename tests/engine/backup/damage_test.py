@@ -114,7 +114,8 @@ class DamagedBackups(DamageCase):
         self.ask("backup g b")
         image = hashlib.sha256(self.file("g/archive/*.image").read_bytes()).hexdigest()
         self.file(f"b/data/0000000002/{image}").unlink()
-        report = self.restored("--skip-damaged", status=6)
+        self.fails("precondition_failed", "restore b r --skip-damaged")
+        report = self.restored("--skip-damaged --before-erasure", status=6)
         self.assertEqual(self.items("r"), [1])
         self.assertIn("erase it again", report["lost"][1])
 

@@ -13,139 +13,18 @@
 #include "base/util/references.h"
 #include "base/value/value_text.h"
 #include "braid/backup.h"
-#include "engine/admin/transfer/backup_store.h"
+#include "engine/admin/transfer/backup_source.h"
 #include "engine/admin/transfer/destination.h"
 #include "engine/admin/transfer/salvage.h"
 #include "engine/admin/transfer/timeline.h"
 #include "engine/core/guarded.h"
 #include "storage/remote/store/stores.h"
+#include "txn/commit/erasure.h"
 #include "txn/commit/record.h"
 
 namespace braid {
 namespace engine::transfer {
 namespace {
-
-/// The copies of each file in any number of backups, newest first.
-using StoredFiles = std::map<std::string, std::vector<StoredFile>>;
-
-void add_files(StoredFiles& all, const BackupManifest& backup) {
-  for (const auto& [path, file] : backup.files) {
-    std::vector<StoredFile>& copies = all[path];
-    if (copies.empty() || copies.back().digest != file.digest ||
-        !std::ranges::equal(copies.back().parts, file.parts, {}, &ObjectRef::backup,
-                            &ObjectRef::backup))
-      copies.push_back(file);
-  }
-}
-
-/// The records of one backup, with the files of any.
-class BackupSource final : public Source {
- public:
-  /// With `skipped`, each file is read before it counts as present, and damage is added there.
-  BackupSource(const BackupStore& backups, const BackupManifest& backup, const StoredFiles& files,
-               std::vector<Error>* skipped = nullptr)
-      : backups_(backups), backup_(backup), files_(files), skipped_(skipped) {}
-
-  const Origin& origin() const override { return backup_.origin; }
-
-  /// From now on, these records replace the stored ones from their first position on.
-  void end_with(std::vector<log::Record> records) { added_ = std::move(records); }
-
-  Status read_records(Position last, const log::RecordVisitor& visit) override {
-    if (added_.empty()) return read_stored_records(last, visit);
-    BRAID_TRY(read_stored_records(std::min(last, {added_.front().position.value - 1}), visit));
-    for (const log::Record& record : added_) {
-      if (record.position <= last) BRAID_TRY(visit(record));
-    }
-    return Unit{};
-  }
-
-  Status read_stored_records(Position last, const log::RecordVisitor& visit) const {
-    log::LogTail before = origin().start();
-    for (const StoredRecords& stored : backup_.records) {
-      if (before.last >= last) break;
-      BRAID_ASSIGN(const std::string bytes, backups_.read(stored.object));
-      BRAID_ASSIGN(const auto records, decode_stored_records(bytes, before));
-      if (records.empty() || records.back().hash != stored.end.hash ||
-          records.back().position != stored.end.last)
-        return backups_.damaged(stored.object.key(), "log records break the hash chain");
-      for (const log::Record& record : records) {
-        if (record.position <= last) BRAID_TRY(visit(record));
-      }
-      before = stored.end;
-    }
-    return Unit{};
-  }
-
-  Status read_stored(const DataFile& file, const ByteSink& sink) override {
-    BRAID_ASSIGN(const StoredFile* const stored, find(file));
-    return read_copy(file, *stored, sink);
-  }
-
-  Result<bool> has(const DataFile& file) override {
-    if (skipped_ == nullptr) return files_.contains(file.first);
-    const Status read =
-        file.first.ends_with(".keys") ? read_file(file, discard) : as_status(find(file));
-    if (!read && !is_damage(read.error())) return read.error();
-    return read.ok();
-  }
-
-  Result<std::vector<base::Digest>> chunks_of(const DataFile& file) override {
-    const auto found = files_.find(file.first);
-    if (found != files_.end()) return found->second.front().chunks;
-    if (file.first.ends_with(".keys")) return std::vector<base::Digest>();
-    return lacks(file);
-  }
-
- private:
-  static Status discard(std::string_view /*piece*/) { return Unit{}; }
-  static Status as_status(const Result<const StoredFile*>& found) {
-    return found ? Status(Unit{}) : found.error();
-  }
-
-  Error lacks(const DataFile& file) const {
-    return backups_.damaged(manifest_key(backup_.number), "the backup lacks " + file.first);
-  }
-
-  Status read_copy(const DataFile& file, const StoredFile& stored, const ByteSink& sink) const {
-    base::Sha256 sum;
-    for (const ObjectRef& part : stored.parts) {
-      BRAID_ASSIGN(const std::string bytes, backups_.read(part));
-      sum.update(bytes);
-      BRAID_TRY(sink(bytes));
-    }
-    return check_file_digest(file, sum.finish());
-  }
-
-  Result<const StoredFile*> find(const DataFile& file) {
-    const auto found = files_.find(file.first);
-    if (found == files_.end()) return lacks(file);
-    if (skipped_ == nullptr) return &found->second.front();
-    const auto [intact, is_new] = intact_.try_emplace(file.first, nullptr);
-    for (const StoredFile& copy : found->second) {
-      if (!is_new || intact->second != nullptr) break;
-      if (copy.digest != file.second) continue;
-      const Status read = read_copy(file, copy, discard);
-      if (read) {
-        intact->second = &copy;
-      } else if (is_damage(read.error())) {
-        add_once(*skipped_, read.error().with("holds", file.first));
-      } else {
-        return read.error();
-      }
-    }
-    if (intact->second == nullptr) return lacks(file);
-    return intact->second;
-  }
-
-  const BackupStore& backups_;
-  const BackupManifest& backup_;
-  const StoredFiles& files_;
-  std::vector<Error>* const skipped_;
-  std::vector<log::Record> added_;
-  /// Null if no copy is intact.
-  std::map<std::string, const StoredFile*> intact_;
-};
 
 /// The backups up to one, combined.
 struct BackupHistory {
@@ -201,6 +80,44 @@ Result<BackupHistory> read_history(const BackupStore& backups, std::uint64_t new
       all.logs.push_back(*std::move(backup));
   }
   return all;
+}
+
+/// The last erasures that a restore must not undo; 0 where there is none.
+struct KnownErasures {
+  Position of_rows;
+  Position of_name;
+};
+
+/// It reads all backups of the location, as far as they are intact.
+Result<KnownErasures> find_erasures(const BackupStore& backups) {
+  std::vector<Error> skipped;
+  BRAID_ASSIGN(const BackupHistory all,
+               read_history(backups, backups.newest(), Partial::kUse, skipped));
+  KnownErasures known;
+  const auto note = [&](const log::Record& record) -> Status {
+    if (record.type != state::number_of(state::RecordType::erasure)) return Unit{};
+    BRAID_ASSIGN(const commit::Erasure erasure, commit::erasure_of(record));
+    Position& last = erasure.erased_principal.empty() ? known.of_rows : known.of_name;
+    last = std::max(last, record.position);
+    return Unit{};
+  };
+  for (const BackupManifest& backup : all.logs) {
+    BackupSource source(backups, backup, all.files);
+    const Position archived = backup.origin.start().last;
+    const Status older =
+        archived == Position{} ? Unit{} : FetchedArchive(source).read({1}, archived, note);
+    const Status newer = source.read_records(backup.end().last, note);
+    if (older && newer) break;  // it has all earlier records
+    if (!older && !is_damage(older.error())) return older.error();
+    if (!newer && !is_damage(newer.error())) return newer.error();
+  }
+  return known;
+}
+
+/// The new graph would have the records up to `kept`, and the actors' names as of `names`.
+Status keep_erasures(const KnownErasures& known, Position kept, Position names) {
+  if (kept < known.of_rows) return undoes_erasure(known.of_rows);
+  return names < known.of_name ? Status(undoes_erasure(known.of_name)) : Unit{};
 }
 
 struct LogSearch {
@@ -280,6 +197,8 @@ struct RestorePoint {
   bool lacks_files = false;
   /// The records that the new graph gets after the stored ones. `point` is the last of them.
   std::vector<log::Record> added = {};
+
+  Position last_stored() const { return {point.position.value - added.size()}; }
 };
 
 /// A compaction deletes the files that it replaces, possibly before any backup has copied them. Its
@@ -350,11 +269,14 @@ class RangeList {
 
 /// `skipped` is null unless damage may be skipped.
 Result<RestorePoint> find_point(const BackupStore& backups, const BackupHistory& all,
-                                const RestoreOptions& options, std::vector<Error>* skipped) {
+                                const RestoreOptions& options, const KnownErasures& erasures,
+                                std::vector<Error>* skipped) {
   RangeList ranges;
   RestorePoint found;
   for (const BackupManifest& backup : all.logs) {
     if (ranges.covers(backup) && skipped == nullptr) continue;
+    // The commit was found together with an erasure that this backup lacks.
+    if (found.backup != nullptr && backup.end().last < erasures.of_rows) break;
     BackupSource source(backups, backup, all.files, skipped);
     BRAID_ASSIGN(LogSearch search, search_log(source, backup, options));
     if (search.damage && skipped == nullptr) return *search.damage;
@@ -450,8 +372,8 @@ void note_lost_records(const BackupStore& backups, const BackupHistory& all, Pos
 }
 
 Result<CopyReport> restore_intact_part(const BackupStore& backups, std::uint64_t number,
-                                       std::string_view destination,
-                                       const RestoreOptions& options) {
+                                       std::string_view destination, const RestoreOptions& options,
+                                       const KnownErasures& erasures) {
   std::vector<Error> skipped;
   BRAID_ASSIGN(const BackupHistory all, read_history(backups, number, Partial::kUse, skipped));
   std::vector<std::string> lost;
@@ -467,8 +389,10 @@ Result<CopyReport> restore_intact_part(const BackupStore& backups, std::uint64_t
     if (newest.is_partial()) skipped.push_back(backups.partial(newest));
   }
   const bool has_point = options.commit || options.time_ms;
-  BRAID_ASSIGN(const RestorePoint found, has_point ? find_point(backups, all, options, &skipped)
-                                                   : find_last_intact(backups, all, skipped));
+  BRAID_ASSIGN(const RestorePoint found, has_point
+                                             ? find_point(backups, all, options, erasures, &skipped)
+                                             : find_last_intact(backups, all, skipped));
+  BRAID_TRY(keep_erasures(erasures, found.last_stored(), all.end.position));
   if (!has_point && found.point.position < all.end.position)
     note_lost_records(backups, all, found.point.position, lost);
   BackupSource source(backups, *found.backup, all.files, &skipped);
@@ -498,12 +422,14 @@ Result<CopyReport> restore_intact_part(const BackupStore& backups, std::uint64_t
 }
 
 Result<CopyReport> fill_from_backup(const BackupStore& backups, std::uint64_t number,
-                                    std::string_view destination, const RestoreOptions& options) {
+                                    std::string_view destination, const RestoreOptions& options,
+                                    const KnownErasures& erasures) {
   BRAID_ASSIGN(const BackupManifest newest, backups.read_manifest(number));
   if (newest.is_partial()) return backups.partial(newest);
   // Also for an earlier point, so that an erased actor name does not return.
   Selection selection{newest.info().point, files_for(newest, StoredFile::Use::kLoose), {}};
   if (!options.commit && !options.time_ms) {
+    BRAID_TRY(keep_erasures(erasures, newest.end().last, newest.end().last));
     selection.files.merge(files_for(newest, StoredFile::Use::kCurrent));
     StoredFiles files;
     add_files(files, newest);
@@ -512,7 +438,8 @@ Result<CopyReport> fill_from_backup(const BackupStore& backups, std::uint64_t nu
   }
   std::vector<Error> older;  // their loss only narrows what can be restored
   BRAID_ASSIGN(const BackupHistory all, read_history(backups, number, Partial::kIgnore, older));
-  BRAID_ASSIGN(const RestorePoint found, find_point(backups, all, options, nullptr));
+  BRAID_ASSIGN(const RestorePoint found, find_point(backups, all, options, erasures, nullptr));
+  BRAID_TRY(keep_erasures(erasures, found.last_stored(), newest.end().last));
   BackupSource source(backups, *found.backup, all.files);
   source.end_with(found.added);
   BRAID_ASSIGN(NeededFiles needed, walk_timeline(source, found.point.position));
@@ -537,8 +464,16 @@ Result<CopyReport> restore_location(std::string_view location, std::string_view 
     return Error(ErrorCode::not_found, fmt::format("there is no backup {}", number))
         .with("remedy", "\"<@backups list>\" shows the backups"_refs);
   }
-  if (options.skip_damaged) return restore_intact_part(backups, number, destination, options);
-  BRAID_ASSIGN(const auto report, fill_from_backup(backups, number, destination, options));
+  const bool may_omit_records =
+      options.commit || options.time_ms || options.skip_damaged || number != backups.newest();
+  KnownErasures erasures;
+  if (may_omit_records && !options.before_erasure) {
+    BRAID_ASSIGN(erasures, find_erasures(backups));
+  }
+  if (options.skip_damaged)
+    return restore_intact_part(backups, number, destination, options, erasures);
+  BRAID_ASSIGN(const auto report,
+               fill_from_backup(backups, number, destination, options, erasures));
   BRAID_TRY(prepare_graph(destination, options));
   return report;
 }

@@ -38,6 +38,8 @@ Result<CopyReport> fill_without_lost_blobs(Source& source, const HistoryPoint& p
 Status salvage_up_to(GraphSource& source, const HistoryPoint& point, LooseFiles loose,
                      const RepairOptions& options, RepairReport& report);
 
+/// `precondition_failed` {reason, position} for a new graph that would lack this erasure.
+Error undoes_erasure(Position erasure);
 /// Adds to `lost` that the erased data is back, if the record is an erasure.
 void note_lost_erasure(const log::Record& record, std::vector<std::string>& lost);
 

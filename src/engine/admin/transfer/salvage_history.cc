@@ -130,7 +130,8 @@ Result<std::vector<Origin>> find_origins(DamagedGraph& graph) {
   return origins;
 }
 
-void report_lost_records(const DamagedGraph& graph, RepairReport& report) {
+Status report_lost_records(const DamagedGraph& graph, const RepairOptions& options,
+                           RepairReport& report) {
   const Position kept = report.point->position;
   report.records_lost = graph.known_end.value - kept.value;
   if (report.records_lost > 0) {
@@ -139,16 +140,23 @@ void report_lost_records(const DamagedGraph& graph, RepairReport& report) {
     note_lost_protections(graph.stamp, report.lost);
   }
   std::uint64_t met = 0;
+  std::optional<Position> erased_rows;  // an erased name stays erased, because it is in no record
   const auto note = [&](const log::Record& record) -> Status {
     met += 1;
     note_lost_erasure(record, report.lost);
+    if (record.type == state::number_of(state::RecordType::erasure)) {
+      const auto erasure = commit::erasure_of(record);
+      if (!erasure || erasure->erased_principal.empty()) erased_rows = record.position;
+    }
     LastCommit found;
     if (report.commits_lost.size() < kLostCommitsMax && found.advance(record))
       report.commits_lost.push_back(*found.id);
     return Unit{};
   };
   static_cast<void>(graph.read_log(kept.next(), graph.known_end, note).ok());
-  if (graph.shared == nullptr) return;
+  if (erased_rows && !options.into.empty() && !options.before_erasure)
+    return undoes_erasure(*erased_rows);
+  if (graph.shared == nullptr) return Unit{};
   met = 0;
   static_cast<void>(graph.shared->read_displaced(note).ok());
   if (met > 0) report.lost.push_back(fmt::format("{} log records of a diverged history", met));
@@ -158,6 +166,7 @@ void report_lost_records(const DamagedGraph& graph, RepairReport& report) {
     report.lost.push_back(fmt::format("any records in the unreadable log entry at position {}",
                                       unreadable.back().value));
   }
+  return Unit{};
 }
 
 /// No other data depends on a blob, so its loss need not cost the commits after it.
@@ -249,7 +258,7 @@ Result<bool> salvage_archive(DamagedGraph& graph, const std::vector<Origin>& ori
   if (!is_whole) return false;
   graph.known_end = std::max(graph.known_end, record.position);
   report.point = HistoryPoint{end.last, end.time_ms, {}};
-  report_lost_records(graph, report);
+  BRAID_TRY(report_lost_records(graph, options, report));
   BRAID_TRY(salvage_up_to(source, {record.position, end.time_ms, {}}, {}, options, report));
   return true;
 }
@@ -266,6 +275,18 @@ Position first_bad_record(const std::vector<Error>& findings) {
     first = std::min(first, position);
   }
   return first;
+}
+
+Error undoes_erasure(Position erasure) {
+  return Error(ErrorCode::precondition_failed,
+               fmt::format("the new graph would end before the erasure at position {}, and bring "
+                           "back the erased data",
+                           erasure.value))
+      .with("reason", "erasure")
+      .with("position", erasure.value)
+      .with("remedy",
+            "use a point after the erasure, or add <before_erasure> and then repeat the erasure "
+            "in the new graph"_refs);
 }
 
 void note_lost_erasure(const log::Record& record, std::vector<std::string>& lost) {
@@ -336,7 +357,7 @@ Result<bool> salvage_history(const std::string& location, const RepairOptions& o
     });
     if (!walked && !is_damage(walked.error())) return walked.error();
     if (!report.point) continue;
-    report_lost_records(graph, report);
+    BRAID_TRY(report_lost_records(graph, options, report));
     BRAID_TRY(salvage_up_to(source, *report.point, {}, options, report));
     return true;
   }

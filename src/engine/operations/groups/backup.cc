@@ -38,6 +38,8 @@ constexpr Field kFull = flag_field("full", "Copy everything, not only what is ne
 constexpr Field kSkipDamaged =
     flag_field("skip_damaged",
                "Restore what is intact instead of failing; exit status 6 if anything is damaged");
+constexpr Field kBeforeErasure =
+    flag_field("before_erasure", "Allow erased data to return; then erase it in the new graph");
 constexpr Field kPoint{.name = "at",
                        .placeholder = "COMMIT|TIME",
                        .help = "Restore the whole graph as of this commit or time",
@@ -214,10 +216,10 @@ Status run_prune(Call& call) {
 
 Status run_repair(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(
-      const RepairReport report,
-      repair_graph(graph_of(arguments), {copy_options(call), arguments.text(kInto),
-                                         arguments.text(kRowsOf), arguments.text(kActor)}));
+  BRAID_ASSIGN(const RepairReport report,
+               repair_graph(graph_of(arguments),
+                            {copy_options(call), arguments.text(kInto), arguments.text(kRowsOf),
+                             arguments.text(kActor), arguments.has(kBeforeErasure)}));
   constexpr const char* kOutcomes[] = {"rebuilt", "damaged", "salvaged"};
   Value::Object object{{"status", "records_lost"},
                        {kOutcomes[static_cast<std::size_t>(report.outcome)], report.records_lost}};
@@ -260,8 +262,12 @@ CopyOptions copy_options(const Call& call) {
 RestoreOptions restore_options(const Call& call) {
   const Arguments& arguments = call.arguments();
   const ReadAt at = read_at_of(arguments);
-  return {copy_options(call), at.commit, at.time_ms, arguments.number(kNumber),
-          arguments.has(kSkipDamaged)};
+  return {copy_options(call),
+          at.commit,
+          at.time_ms,
+          arguments.number(kNumber),
+          arguments.has(kSkipDamaged),
+          arguments.has(kBeforeErasure)};
 }
 
 void declare(Operations& table) {
@@ -270,7 +276,7 @@ void declare(Operations& table) {
       {.name = "repair",
        .summary = "Rebuild derived files, or salvage a damaged graph into a new one",
        .examples = {"braid repair shop.braid", "braid repair shop.braid --into salvaged.braid"},
-       .fields = fields(kGraph, kInto, kRowsOf, kObjects, kActor, kLockFields),
+       .fields = fields(kGraph, kInto, kRowsOf, kBeforeErasure, kObjects, kActor, kLockFields),
        .check = check_not_served,
        .run = run_repair,
        .not_in = {
@@ -301,7 +307,7 @@ void declare(Operations& table) {
                                 "braid restore /backups/shop shop.braid --at 2026-12-17T06:00:00Z",
                                 "braid restore /backups company --cluster"},
                    .fields = fields(kLocation, kDestination, kPoint, kNumber, kSkipDamaged,
-                                    kWholeCluster, kObjects, kLockFields),
+                                    kBeforeErasure, kWholeCluster, kObjects, kLockFields),
                    .check = check_restore,
                    .run = run_restore,
                    .not_in = {.http = kOwnFiles, .mcp = kOwnFiles}});
