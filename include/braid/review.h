@@ -108,9 +108,24 @@ Result<MergeResult> discard(Graph& graph, const Discard& what, const WriteOption
 Result<MergeResult> join(Graph& graph, const Join& what, const WriteOptions& options);
 Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptions& options = {});
 
-/// From this commit on, only merge() commits to the branch. Replaces an earlier protection. Errors
-/// of a query have the detail `check`.
-Result<Receipt> protect(Graph& graph, const Protection& protection,
+/// What protect() sets. Everything else stays as it is. A new protection starts with one approval,
+/// which must be independent, and no checks.
+struct ProtectionChange {
+  std::string branch = "main";
+  std::optional<std::uint64_t> approvals = {};
+  /// Each replaces the check of its name, or is added.
+  std::vector<Check> checks = {};
+  std::optional<bool> needs_independent = {};
+  std::vector<std::string> dropped_checks = {};
+
+  /// `before` is null for a branch without protection.
+  Protection applied_to(const Protection* before) const;
+};
+
+/// From this commit on, only merge() commits to the branch. Errors of a query have the detail
+/// `check`, as has `not_found` for a dropped check. `precondition_failed` if another call changes
+/// the protection meanwhile.
+Result<Receipt> protect(Graph& graph, const ProtectionChange& change,
                         const WriteOptions& options = {});
 Result<Receipt> unprotect(Graph& graph, std::string_view branch, const WriteOptions& options = {});
 /// Of the branches that the caller may read, by name. Under row rules, the queries are empty.

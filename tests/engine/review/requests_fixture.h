@@ -78,7 +78,7 @@ class Requests : public testing::Test {
 
   /// Runs once on another thread, after a merge has planned and before it commits.
   std::function<void()> during_checks_;
-  review::Protection rules_{
+  review::ProtectionChange rules_{
       .checks = {
           {"budget", "MATCH (i:Item) WITH sum(i.count) AS total WHERE total > 10 RETURN total"},
           {"pause", "CALL test.pause() YIELD x RETURN x"}}};

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/util/references.h"
 #include "base/value/fields.h"
 #include "engine/data/review/checks.h"
 #include "engine/data/review/request_access.h"
@@ -25,9 +26,6 @@ Status check_limit(const std::string& resource, std::uint64_t actual, std::uint6
 Status check_form(const Protection& protection) {
   BRAID_TRY(check_limit("approvals", protection.approvals, kReviewersMax));
   BRAID_TRY(check_limit("checks", protection.checks.size(), kChecksMax));
-  if (protection.needs_independent && protection.approvals == 0)
-    return Error(ErrorCode::bad_request,
-                 "an independent approval needs at least 1 required approval");
   for (const Check& each : protection.checks) {
     BRAID_TRY(check_limit("query_bytes", each.query.size(), kTextBytesMax));
     const char* problem = nullptr;
@@ -44,27 +42,69 @@ Status check_form(const Protection& protection) {
   return Unit{};
 }
 
-/// `protection` is null to remove it.
-Result<Receipt> set_protection(Graph& graph, std::string_view branch, const Protection* protection,
-                               const WriteOptions& options) {
+Status check_dropped(const ProtectionChange& change, const Protection* before) {
+  for (const std::string& name : change.dropped_checks) {
+    if (std::ranges::count(change.checks, name, &Check::name) > 0)
+      return Error(ErrorCode::bad_request, "a check is both set and dropped").with("check", name);
+    if (before == nullptr || std::ranges::count(before->checks, name, &Check::name) == 0) {
+      return Error(ErrorCode::not_found, "the branch has no check with this name")
+          .with("check", name)
+          .with("remedy", "list the checks with \"<@branch protections>\""_refs);
+    }
+  }
+  return Unit{};
+}
+
+/// The arguments by which a retry is recognized. Their digest is stored, so they must not change.
+Result<Value::Object> arguments_as_given(const ProtectionChange& change) {
+  const Protection given{change.branch, change.approvals.value_or(1), change.checks,
+                         change.needs_independent.value_or(false)};
+  BRAID_TRY(check_form(given));
+  Value::Object arguments = columnar::make_fields(
+      {{"branch", change.branch}, {"protection", Blob{domain::encode_protection(given)}}});
+  const bool allows_self_approval = !change.needs_independent.value_or(true);
+  if (!allows_self_approval && change.dropped_checks.empty()) return arguments;
+  columnar::append_field(arguments, "self_approval", allows_self_approval);
+  columnar::append_field(arguments, "dropped",
+                         Value::List(change.dropped_checks.begin(), change.dropped_checks.end()));
+  return arguments;
+}
+
+/// The arguments of the domain: the whole protection, and the one that it must replace.
+Result<Value::Object> arguments_to_commit(engine::GraphCore& core, const ProtectionChange& change) {
+  BRAID_ASSIGN(const auto root, core.root());
+  BRAID_ASSIGN(const auto* const branch, history::find_branch(*root, change.branch));
+  BRAID_ASSIGN(const auto before,
+               domain::read_protection(engine::review_entries(*root), branch->incarnation));
+  BRAID_TRY(check_dropped(change, before ? &*before : nullptr));
+  const Protection after = change.applied_to(before ? &*before : nullptr);
+  BRAID_TRY(check_form(after));
+  return columnar::make_fields(
+      {{"branch", change.branch},
+       {"protection", Blob{domain::encode_protection(after)}},
+       {"replaced", Blob{before ? domain::encode_protection(*before) : std::string()}}});
+}
+
+/// `change` is null to remove the protection.
+Result<Receipt> set_protection(Graph& graph, std::string_view branch,
+                               const ProtectionChange* change, const WriteOptions& options) {
   const engine::Permit permit(graph);
   const auto work = [&](engine::GraphCore& core) -> Result<Receipt> {
     DomainRequest sent{kDomain, "unprotect", std::string(commit::kProtectionScope),
                        columnar::make_fields({{"branch", std::string(branch)}})};
-    if (protection != nullptr) {
-      BRAID_TRY(check_form(*protection));
+    if (change != nullptr) {
       sent.operation = "protect";
-      sent.arguments.names.emplace_back("protection");
-      sent.arguments.values.emplace_back(Blob{domain::encode_protection(*protection)});
+      BRAID_ASSIGN(sent.arguments, arguments_as_given(*change));
     }
-    return engine::commit_review(permit, core, sent, options, [&](Value::Object&) -> Status {
-      BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
-      if (protection == nullptr) return Unit{};
-      BRAID_TRY(engine::validate_checks(snapshot, protection->checks));
-      if (!protection->needs_independent || write::is_rehearsed(*permit.options(options)))
-        return Unit{};
-      return core.upgrade_format(domain::kIndependentApprovalFormat);
-    });
+    return engine::commit_review(permit, core, sent, options,
+                                 [&](Value::Object& arguments) -> Status {
+                                   BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
+                                   if (change == nullptr) return Unit{};
+                                   BRAID_TRY(engine::validate_checks(snapshot, change->checks));
+                                   BRAID_ASSIGN(arguments, arguments_to_commit(core, *change));
+                                   if (write::is_rehearsed(*permit.options(options))) return Unit{};
+                                   return core.upgrade_format(domain::kIndependentApprovalFormat);
+                                 });
   };
   return permit.run(
       {need::on_target(Action::kAdmin, {}, {}, engine::kReviewMethod), need::read(branch)}, work);
@@ -72,8 +112,27 @@ Result<Receipt> set_protection(Graph& graph, std::string_view branch, const Prot
 
 }  // namespace
 
-Result<Receipt> protect(Graph& graph, const Protection& protection, const WriteOptions& options) {
-  return set_protection(graph, protection.branch, &protection, options);
+Protection ProtectionChange::applied_to(const Protection* before) const {
+  Protection after = before != nullptr ? *before : Protection{.needs_independent = true};
+  after.branch = branch;
+  after.approvals = approvals.value_or(after.approvals);
+  after.needs_independent = needs_independent.value_or(after.needs_independent);
+  std::erase_if(after.checks, [this](const Check& each) {
+    return std::ranges::count(dropped_checks, each.name) > 0;
+  });
+  for (const Check& each : checks) {
+    const auto same = std::ranges::find(after.checks, each.name, &Check::name);
+    if (same == after.checks.end()) {
+      after.checks.push_back(each);
+    } else {
+      *same = each;
+    }
+  }
+  return after;
+}
+
+Result<Receipt> protect(Graph& graph, const ProtectionChange& change, const WriteOptions& options) {
+  return set_protection(graph, change.branch, &change, options);
 }
 
 Result<Receipt> unprotect(Graph& graph, std::string_view branch, const WriteOptions& options) {

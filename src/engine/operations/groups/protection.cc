@@ -2,15 +2,12 @@
 // Operations: branch protect, unprotect, protections.
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "base/value/fields.h"
 #include "braid/review.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/review_reports.h"
 #include "engine/operations/table.h"
-#include "engine/operations/text/text.h"
 #include "engine/statements/language.h"
 
 namespace braid::ops::protection_group {
@@ -27,14 +24,23 @@ std::string check_named_query(std::string_view value) {
 
 constexpr Field kName = argument_field("name", "The branch name");
 constexpr Field kApprovals =
-    number_field("approvals", "N", "The approvals that a merge request needs").with_default("1");
+    number_field("approvals", "N", "The approvals that a merge request needs; at first 1");
+constexpr Field kSelfApproval{.name = "self_approval",
+                              .type = FieldType::kFlag,
+                              .help = "Count the approval of an actor who wrote to the source",
+                              .excludes = "independent"};
 constexpr Field kIndependent =
-    flag_field("independent", "Take no approval from an actor who wrote to the source");
-constexpr Field kCheck{.name = "check",
-                       .placeholder = "NAME=QUERY",
-                       .help = "A query that must return no rows on the merged result; repeatable",
-                       .check = check_named_query,
-                       .repeats = true};
+    flag_field("independent", "Stop counting such approvals; a new protection does not count them");
+constexpr Field kCheck{
+    .name = "check",
+    .placeholder = "NAME=QUERY",
+    .help = "Add or replace a query that must return no rows on the merged result; repeatable",
+    .check = check_named_query,
+    .repeats = true};
+constexpr Field kDropCheck{.name = "drop_check",
+                           .placeholder = "NAME",
+                           .help = "Remove a check; repeatable",
+                           .repeats = true};
 
 Value::Object protection_object(const review::Protection& protection) {
   Value::List checks;
@@ -46,45 +52,32 @@ Value::Object protection_object(const review::Protection& protection) {
                       {"independent", protection.needs_independent}});
 }
 
-void note_lowering(const Call& call, const review::Protection& before,
-                   const review::Protection& after) {
-  if (after.approvals < before.approvals)
-    call.note(fmt::format("lowered the required approvals from {} to {}", before.approvals,
-                          after.approvals));
-  if (before.needs_independent && !after.needs_independent)
-    call.note("removed the need for independent approvals");
-  for (const review::Check& each : before.checks) {
-    if (std::ranges::count(after.checks, each) > 0) continue;
-    const bool is_replaced = std::ranges::count(after.checks, each.name, &review::Check::name) > 0;
-    call.note(fmt::format("{} the check {}={}", is_replaced ? "replaced" : "removed",
-                          printable(each.name), printable(each.query)));
-  }
-}
-
 Status run_protect(Call& call) {
   const Arguments& arguments = call.arguments();
-  review::Protection protection{arguments.text(kName), arguments.number(kApprovals).value_or(1)};
-  protection.needs_independent = arguments.has(kIndependent);
+  review::ProtectionChange change{.branch = arguments.text(kName),
+                                  .approvals = arguments.number(kApprovals),
+                                  .dropped_checks = arguments.texts(kDropCheck)};
+  if (arguments.has(kIndependent) || arguments.has(kSelfApproval))
+    change.needs_independent = arguments.has(kIndependent);
   for (const std::string& text : arguments.texts(kCheck)) {
     const std::size_t end = text.find('=');
     const std::string query = text.substr(end + 1);
-    protection.checks.push_back(
+    change.checks.push_back(
         {text.substr(0, end), query, engine::detect_language(query, Language::kCypher)});
   }
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const auto earlier, review::protections(graph));
-    const Result<Receipt> receipt = review::protect(graph, protection, write_options_of(arguments));
+    const Result<Receipt> receipt = review::protect(graph, change, write_options_of(arguments));
     if (!receipt) {
       const std::string* const name = receipt.error().detail("check");
-      for (const review::Check& each : protection.checks) {
+      for (const review::Check& each : change.checks) {
         if (name != nullptr && each.name == *name) call.set_source({each.name, each.query});
       }
       return receipt.error();
     }
-    for (const review::Protection& before : earlier) {
-      if (before.branch == protection.branch && !receipt->replayed)
-        note_lowering(call, before, protection);
-    }
+    const auto before = std::ranges::find(earlier, change.branch, &review::Protection::branch);
+    const review::Protection protection =
+        change.applied_to(before == earlier.end() ? nullptr : &*before);
     return call.reply_committed(
         review_receipt_object(call, protection_object(protection), *receipt));
   });
@@ -115,11 +108,12 @@ void declare(Operations& table) {
   const Access administers{{Action::kAdmin, Action::kRead}, {"review"}};
   table.push_back(
       {.name = "branch protect",
-       .summary = "Let a branch change only through merge requests",
+       .summary = "Let a branch change only through merge requests, or change its protection",
        .examples =
            {"braid branch protect shop.braid main --approvals 2",
             "braid branch protect shop.braid main --check 'loops=MATCH (n)-->(n) RETURN n'"},
-       .fields = fields(kGraph, kName, kApprovals, kIndependent, kCheck, kWriteFields),
+       .fields = fields(kGraph, kName, kApprovals, kSelfApproval, kIndependent, kCheck, kDropCheck,
+                        kWriteFields),
        .access = administers,
        .run = run_protect,
        .not_in = {.mcp = kAdministration}});

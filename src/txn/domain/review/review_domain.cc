@@ -76,6 +76,11 @@ class ReviewDecider {
     // A decided transaction must be able to finish.
     if (facts_.hold && facts_.hold->branch == branch->incarnation)
       return commit::held_back(*facts_.hold);
+    if (before.value_or("") != argument<Blob>("replaced").bytes) {
+      return Error(ErrorCode::precondition_failed, "the protection has changed meanwhile")
+          .with("branch", branch->name)
+          .with("remedy", "repeat the command");
+    }
     const std::string& after = argument<Blob>("protection").bytes;
     BRAID_ASSIGN(const review::Protection protection, decode_protection(after));
     if (before != after) entries_.put(key, after);
@@ -317,7 +322,11 @@ class ReviewHandler final : public commit::DomainHandler {
                              {number, text("checked"), text("protection"), text("approvers")});
     if (what == "unprotect") return check_arguments(request, {text("branch")});
     if (what != "protect") return unknown_operation(request);
-    return check_arguments(request, {text("branch"), {"protection", kBytes, kTransactionBytesMax}});
+    const Parameter protection{"protection", kBytes, kTransactionBytesMax};
+    if (request.arguments.names.size() == 2)
+      return check_arguments(request, {text("branch"), protection});
+    return check_arguments(
+        request, {text("branch"), protection, {"self_approval", kFlag}, {"dropped", kList}});
   }
 
   Result<commit::Decision> decide(const DomainRequest& request,
