@@ -7,11 +7,11 @@ if(TARGET braid)
   braid_python_tests(cli terminal kv outbox shell_session omnigraph
     truncation truncation_model truncation_kill retention retention_model fork_files
     damage erase erase_kill erase_model algorithms packed_storage
-    erase_keys job_removal conversion defaults import_kill load_csv
+    erase_keys erase_series job_removal conversion defaults import_kill load_csv
     work work_kill fleet languages rdf foreign_keys help hints
     branch_statement cypher_commands cypher_functions merge schema_change history
     blame blame_model returned_rows empty_overwrite merge_kill undo_kill refresh_kill marks
-    series broker schemaless json_property projection blob edge_pairs spill)
+    series broker schemaless json_property projection blob edge_pairs spill protect)
   braid_python_tests(cli job job_stream MAY_SKIP)
   if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     if(BRAID_SANITIZE)  # the injector itself is not instrumented
@@ -27,11 +27,12 @@ if(TARGET braid)
   braid_label_tests(cli storage blob damage fork_files packed_storage truncation truncation_kill)
   braid_label_tests(cli formats foreign_keys load_csv omnigraph rdf series)
   braid_label_tests(cli txn blame blame_model blob broker conversion damage defaults edge_pairs
-    erase erase_keys erase_kill erase_model history import_kill marks job job_removal job_stream
+    erase erase_keys erase_kill erase_model erase_series history import_kill marks job job_removal
+    job_stream
     json_property kv merge outbox projection retention retention_model schema_change schemaless
     series truncation truncation_kill truncation_model undo_kill refresh_kill work work_kill)
   braid_label_tests(cli query algorithms cypher_functions languages load_csv rdf spill)
-  braid_label_tests(cli engine branch_statement conversion erase erase_keys foreign_keys history
+  braid_label_tests(cli engine protect branch_statement conversion erase erase_keys foreign_keys history
     import_kill job job_stream languages load_csv work)
   if(NOT BRAID_DUCKDB_FOUND)
     set_tests_properties(cli.languages PROPERTIES DISABLED ON)

@@ -393,8 +393,9 @@ class LabelsAndKeys(BlameCase):
         for key in ('["a", "2020-01-31"]', '{"day": "2020-01-31", "shop": "a"}'):
             self.assertEqual(self.name_of("--node Stock", key), "S")
         self.assertEqual(self.name_of("--edge SELLS 5"), "E")
-        self.assertEqual(self.name_of("--edge BUYS 5", warning="KNOWS, not BUYS"), "K")
-        self.refused("bad_request", "erase --edge SELLS 5 --yes")
+        self.refused("not_found", "blame --edge BUYS 5")
+        self.braid("erase --edge SELLS 5 --yes")
+        self.assertEqual(self.name_of("--edge KNOWS 5"), "K")
 
     def test_discards_joins_and_comments_take_the_same_names(self):
         self.braid("branch create side")

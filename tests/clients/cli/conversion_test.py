@@ -160,7 +160,7 @@ class Conversion(TruncationCase):
             self.load([{"type": "Node", "id": "bob", "data": {"Size": 5}}])
             if expires:
                 self.expire()
-            self.refused("bad_request", "erase --node Unknown ann --yes")
+            self.refused("not_found", "erase --node Unknown ann --yes")
             self.braid("erase --node Node bob --yes")
             self.braid(f"erase --node {label} ann --yes")
             self.assertEqual(self.holders(secret(1), secret(3)), {})

@@ -35,7 +35,7 @@ class Model(TruncationCase):
 
     def erase(self, key):
         kind = "--node Person" if key in self.keys else "--edge Knows"
-        self.braid(f"erase {kind} {key} --yes")
+        self.braid(f"erase {kind} {key} --yes --if-exists")
         self.assertEqual(self.holders(*self.texts.pop(key, [key])), {})
         self.erased += any(key in rows for rows in self.versions.values())
         self.heads = {name: without(rows, key) for name, rows in self.heads.items()}

@@ -149,7 +149,8 @@ class Erase(TruncationCase):
         self.refused("bad_request", "erase --yes")
         self.refused("bad_request", "erase --node Persn Bob --yes")
         self.assertEqual(self.json("erase --node Person Bob --dry-run")["edges"], 1)
-        self.assertEqual(self.json("erase --node Person Bo --yes")["nodes"], 0)
+        self.refused("not_found", "erase --node Person Bo --yes")
+        self.assertEqual(self.json("erase --node Person Bo --yes --if-exists")["nodes"], 0)
         self.assertEqual(self.json("audit"), head)
 
     @extended

@@ -110,7 +110,7 @@ class Erase(JobRemovalCase):
                              [ERASED, ERASED, "otto"])
             self.drop_state()
         self.assertNotIn(KEY, self.braid("outbox claim --consumer c --domain job --changes"))
-        self.assertEqual(self.json(f"erase --node Person {KEY} --yes")["jobs"], [])
+        self.refused("not_found", f"erase --node Person {KEY} --yes")
         self.clean()
         self.verify()
 

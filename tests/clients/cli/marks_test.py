@@ -64,7 +64,8 @@ class Marks(KillCase):
             self.mutate("main", f"CREATE (:P {{k: '{number}'}})")
         self.clean()
         self.assertEqual(self.holders(key), {})
-        erasures = [self.json(f"erase --node P {key} --yes").get("position") for _ in range(2)]
+        erasures = [self.json(f"erase --node P {key} --yes --if-exists").get("position")
+                    for _ in range(2)]
         self.assertEqual([position is not None for position in erasures], [True, False])
         self.assertEqual(self.json("verify")["findings"], [])
 
@@ -76,7 +77,7 @@ class Marks(KillCase):
         for number in range(2):
             self.mutate("main", f"CREATE (:P {{k: '{number}'}})")
         self.clean()
-        self.assertIsNone(self.json(f"erase --node P {key} --yes").get("position"))
+        self.assertIsNone(self.json(f"erase --node P {key} --yes --if-exists").get("position"))
         self.assertEqual(self.json("verify")["findings"], [])
 
 

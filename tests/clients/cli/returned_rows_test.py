@@ -121,8 +121,8 @@ class Replays(RowsCase):
 class Removal(RowsCase):
     def test_any_erasure_removes_all_stored_rows(self):
         self.create()
-        for key, words in enumerate(("--node Person Carol", "--node Person Nobody",
-                                     "--actor-name somebody")):
+        for key, words in enumerate(("--node Person Carol", "--node Person Nobody --if-exists",
+                                     "--actor-name somebody --if-exists")):
             with self.subTest(words):
                 self.write(REVEAL, key)
                 if key == 0:

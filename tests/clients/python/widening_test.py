@@ -189,8 +189,7 @@ class Keys(WideningCase):
             self.graph.command("erase", yes=True, **options)
             self.assertEqual(self.rows(keys, self.one), [("7",), ("8",)])
             self.assertEqual(self.rows(self.EDGES), [(7, 8)])
-        self.assertEqual(len(self.graph.command("erase", node=["C", "08"], yes=True)["unmatched"]),
-                         1)
+        self.fails(braid.NotFoundError, self.graph.command, "erase", node=["C", "08"], yes=True)
 
     def test_a_key_that_was_always_a_number_is_erased_with_padding(self):
         self.graph.command("erase", node=["C", "007"], yes=True)

@@ -135,7 +135,8 @@ TEST_F(Erase, OpenHandleThenSeesTheJobAsItWasLastWithoutTheKey) {
   ASSERT_GOOD(job::cancel(graph_, id, "ada asked for it"));
   ASSERT_GOOD(job::resume(graph_, id));
 
-  const auto report = erase(graph_, {.rows = {{"Item", "ada"}, {"Item", "eve"}}});
+  const auto report =
+      erase(graph_, {.rows = {{"Item", "ada"}, {"Item", "eve"}}, .if_exists = true});
 
   ASSERT_GOOD(report);
   EXPECT_EQ(report->jobs, std::vector{id});

@@ -49,6 +49,7 @@ class ChecksCase(ServerCase):
         self.graph = f"{self.serve().url}/graphs/{name}"
 
     def protect(self, checks):
+        self.braid("branch unprotect main")
         self.braid("branch protect main --approvals 0",
                    *(f"--check={name}={query}" for name, query in checks.items()))
 

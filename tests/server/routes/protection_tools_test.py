@@ -198,7 +198,7 @@ class Erasure(ProtectedCase):
         self.ask("load s --branch side --from main --data -",
                  '{"type": "A", "id": "x", "data": {}}')
         self.ask("request open s side --title t")
-        self.ask("request comment s 1 text --node B x")
+        self.ask("request comment s 1 text --node '*' x")
         self.ask("erase s --node A x --yes")
         self.assertTrue(self.ask("request show s 1")["comments"][0]["deleted"])
 

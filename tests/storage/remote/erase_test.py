@@ -74,7 +74,7 @@ class Erase(TruncationCase):
         self.environment["BRAID_CACHE_DIR"] = str(self.folder / "successor")
         self.assertEqual(self.json(*write)["rows"], [{"text": MAIL}])
         self.environment["BRAID_CACHE_DIR"] = str(self.folder / "writer")
-        self.braid("erase --actor-name somebody --yes")
+        self.braid("erase --actor-name somebody --yes --if-exists")
         self.environment["BRAID_CACHE_DIR"] = str(self.folder / "successor")
         self.assertTrue(self.json(*write)["rows_unavailable"])
         self.verify()

@@ -188,7 +188,8 @@ class TwinGraphs {
       bulk_ = *engine::GraphCore::open(machine_.env, "/bulk", bulk_options_);
     } else if (dice == 2) {
       // No F edge ends at these nodes, so the erasure breaks no minimum.
-      const EraseOptions options{.row = RowName{"N", fmt::format("n{}", ids_ + below(4))}};
+      const EraseOptions options{.row = RowName{"N", fmt::format("n{}", ids_ + below(4))},
+                                 .if_exists = true};
       on_both([&](Graph graph) { return code_of(erase(graph, options)); });
     } else {
       EXPECT_GOOD(handle_of(*bulk_).optimize({}));
