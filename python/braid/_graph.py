@@ -29,7 +29,7 @@ from ._transaction import Transaction
 from ._work import Worker, WorkReport
 
 _COMMANDS_ON_FILES = ("backup/", "backups/", "restore/", "copy/", "lint/", "schema/infer/")
-_FIELDS_THAT_WARN = {"node", "edge", "query", "query_file"}
+_FIELDS_THAT_WARN = {"query", "query_file"}
 
 
 def _warnings_in(notices: Iterable[str]) -> Iterator[str]:
@@ -54,7 +54,7 @@ def _with_text_ids(fields: Options) -> Options:
 
 
 def _result(response: Response, route: str, fields: Options) -> Any:
-    """Also warns about a statement, a load, or an id that has selected a row of another label."""
+    """Also warns about a statement or a load."""
     result = response.decoded()
     is_load = route == "commands/load"
     if is_load or route.endswith(("erase", "schema/apply")) or fields.keys() & _FIELDS_THAT_WARN:
@@ -801,18 +801,26 @@ class Graph:
         """
         return _review.request(self, self._command("request/show", None, request=number))
 
-    def protect(self, *, approvals: int = 1, checks: Mapping[str, str] | None = None,
+    def protect(self, *, approvals: int | None = None, checks: Mapping[str, str] | None = None,
+                drop_checks: Iterable[str] = (), self_approval: bool | None = None,
                 independent: bool = False, **write: str | int | None) -> None:
-        """Lets this branch change only through merge requests. It replaces an earlier protection.
+        """Lets this branch change only through merge requests. What is not given stays as it is.
 
         Args:
-            approvals: The number of approvals that a request needs.
-            checks: Queries by name, which must return no rows on the merged result.
-            independent: An actor who wrote to the source cannot approve.
+            approvals: The number of approvals that a request needs; 1 in a new protection.
+            checks: Queries to add or replace, by name. Each must return no rows on the merged
+                result.
+            drop_checks: The names of the checks to remove.
+            self_approval: Whether an actor who wrote to the source can approve; False in a new
+                protection.
+            independent: True means the same as `self_approval=False`.
         """
         named = [_review.check_field(name, query) for name, query in (checks or {}).items()]
+        dropped = [drop_checks] if isinstance(drop_checks, str) else list(drop_checks)
         self._command("branch/protect", self._write(write), name=self.branch, approvals=approvals,
-                      check=named or None, independent=independent or None)
+                      check=named or None, drop_check=dropped or None,
+                      self_approval=self_approval or None,
+                      independent=independent or self_approval is False or None)
 
     def unprotect(self, **write: str | int | None) -> None:
         """Removes the protection of this branch."""

@@ -24,16 +24,16 @@ class Series(TruncationCase):
         return sorted(row["node"] or "" for row in self.json("series list")["rows"])
 
     def test_the_series_of_a_node_leave_every_file(self):
-        self.create("schemaless", [person(ANN), person(ANN[:-1] + "-"), person("bob")])
+        self.create("schemaless", [person(ANN), person(ANN[:3]), person("bob")])
         self.append(ANN, value=PULSE)
         self.append(ANN, "weight")
         self.braid(f"series delete weight --node {ANN} --yes")
         self.braid("optimize --checkpoint")
-        for node in (ANN[:-1] + "-", "bob", None):
+        for node in (ANN[:3], "bob", None):
             self.append(node)
         self.assertEqual(self.json(f"erase --node Person {ANN} --dry-run")["series"], 2)
         self.assertEqual(self.json(f"erase --node Person {ANN} --yes")["series"], 2)
-        self.assertEqual(self.owners(), sorted(["", ANN[:-1] + "-", "bob"]))
+        self.assertEqual(self.owners(), sorted(["", ANN[:3], "bob"]))
         self.assertEqual(self.holders(ANN), {})
         for path in (path for path in self.folder.rglob("*") if path.is_file()):
             for order in "<>":

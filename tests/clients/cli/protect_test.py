@@ -3,7 +3,7 @@
 
 import unittest
 
-from graph_case import GraphCase, node
+from graph_case import GraphCase
 
 AGES = "MATCH (p:Person) WHERE p.age < 0 RETURN p.name"
 OLD = "MATCH (p:Person) WHERE p.age > 200 RETURN p.name"
@@ -29,7 +29,7 @@ class Protect(GraphCase):
         self.assertEqual(self.protect("--approvals 0"), (0, {"b": OLD}, True))
         self.refused("not_found", "branch protect main --approvals 3 --drop-check a")
         self.refused("bad_request", "branch protect main --drop-check b --check", f"b={AGES}")
-        self.refused("bad_request", "branch protect main --self-approval --independent")
+        self.refused("usage", "branch protect main --self-approval --independent")
         self.assertEqual(self.protect(), (0, {"b": OLD}, True))
 
     def test_a_retry_is_replayed_after_the_check_is_gone(self):
@@ -38,12 +38,12 @@ class Protect(GraphCase):
         replays = [self.json("branch protect main --drop-check a --key k")["replayed"]
                    for _ in range(2)]
         self.assertEqual(replays, [False, True])
-        self.refused("key_conflict", "branch protect main --self-approval --key k")
+        self.refused("idempotency_conflict", "branch protect main --self-approval --key k")
 
     def test_the_author_of_a_commit_approves_only_with_self_approval(self):
         self.create(branches=["draft"])
         self.protect()
-        self.load([node("Eve")], "--branch draft --as reviewer")
+        self.braid("mutate --branch draft --as reviewer -e", "CREATE (:Person {name: 'Eve'})")
         self.braid("request open draft --as agent --title Eve")
         decision = f"1 --commit {self.json('request show 1')['commit']} --as reviewer"
         self.refused("precondition_failed", f"request approve {decision}")

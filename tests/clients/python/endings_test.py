@@ -25,7 +25,7 @@ class Readiness(RequestCase):
         self.begin()
         self.two.execute("MATCH (n) SET n.a = 2")
         self.propose(self.two)
-        self.graph.protect(checks={"small": "MATCH (n) WHERE n.a > 1 RETURN n"})
+        self.graph.protect(self_approval=True, checks={"small": "MATCH (n) WHERE n.a > 1 RETURN n"})
         self.assertEqual(listed(), [(1, 0, "failed", False), (2, 0, "passed", True)])
         self.graph.request(1).merge()
         self.assertEqual(listed(), [(1, 1, None, False), (None, None, None, None)])
@@ -45,7 +45,7 @@ class Readiness(RequestCase):
 
     def test_an_independent_approver_has_written_nothing_that_is_merged(self):
         self.begin()
-        self.graph.protect()
+        self.graph.protect(self_approval=True)
         self.assertEqual(self.reasons(), [])
         self.graph.protect(independent=True)
         self.assertEqual(self.reasons(), ["approvals"])
@@ -53,13 +53,23 @@ class Readiness(RequestCase):
         self.cli("mutate", self.path, "--branch", "two", "-e", "CREATE ()", "--as", "sly")
         head = self.one.merge("two").commit
         self.fails(braid.PreconditionFailedError, self.graph.request(1).approve)
-        self.graph.protect()
+        self.graph.protect(self_approval=True)
         for actor in ("sly", "fair"):
             self.cli("request", "approve", self.path, "1", "--commit", head, "--as", actor)
-        self.graph.protect(independent=True)
+        self.graph.protect(self_approval=False)
         self.graph.request(1).merge()
         self.assertEqual([each.actor for each in self.graph.request(1).reviews if each.counts],
                          ["fair"])
+
+    def test_a_protection_keeps_what_is_not_given(self):
+        self.begin()
+        query = "MATCH (n:Never) RETURN n"
+        self.graph.protect(approvals=2, checks={"one": query})
+        self.graph.protect(checks={"two": query})
+        self.graph.protect(drop_checks=["one"])
+        [found] = self.graph.protections()
+        self.assertEqual((found.approvals, found.checks, found.independent),
+                         (2, {"two": query}, True))
 
 
 class Closes(RequestCase):

@@ -102,7 +102,7 @@ class Joins(JoinCase):
         for flags, approvals in (([], 1), (["--edges"], 0)):
             head = self.diverge("CREATE (:P {name: 'Ann'})")
             self.propose(self.one)
-            self.graph.protect(independent=not flags)
+            self.graph.protect(self_approval=bool(flags))
             self.cli("request", "approve", self.path, "1", "--commit", head, "--as", "lead")
             self.cli("branch", "join", self.path, "one", *flags, "--as", "lead")
             self.assertEqual(self.graph.request(1).approvals, approvals)

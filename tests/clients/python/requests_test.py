@@ -20,7 +20,7 @@ class Requests(LocalCase):
         self.draft = self.graph.create_branch("draft")
 
     def test_a_verdict_and_a_merge_apply_to_the_commit_that_was_read(self) -> None:
-        self.graph.protect()
+        self.graph.protect(self_approval=True)
         refusal = self.fails(braid.PreconditionFailedError, set_age, self.graph, 1)
         self.assertIn("open_request()", str(refusal))
         set_age(self.draft, 1)
