@@ -49,10 +49,13 @@ struct RdfExportOptions {
   RdfSyntax syntax = RdfSyntax::kNQuads;
   /// Writes only the triples of this graph, without its name. Empty: of the default graph.
   std::optional<std::string> graph = {};
+  /// Leaves out what triples cannot express, such as the properties of edges.
+  bool lossy = false;
 };
 
 /// Errors: `not_found` for an unknown graph; `bad_request` if no graph is selected and the syntax
-/// cannot express the dataset's named graphs.
+/// cannot express the dataset's named graphs; `unsupported`, before any output, for a value that
+/// the triples would lack, unless the export is lossy.
 Status export_rdf(const Snapshot& snapshot, const RdfExportOptions& options,
                   const ExportSink& sink);
 

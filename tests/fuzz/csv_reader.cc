@@ -29,11 +29,10 @@ braid::Result<std::string> rows_of(std::string_view bytes, std::size_t chunk_byt
     left -= got;
     return got;
   };
-  if (const std::string wide(tabular::wide_encoding_of(bytes)); !wide.empty()) {
-    BRAID_ASSIGN(input.bytes, tabular::transcoded(input.bytes, wide, input.name));
-  } else {
-    input.bytes = tabular::utf8_or_windows_1252(input.bytes, input.name, warnings);
-  }
+  BRAID_ASSIGN(const tabular::DecodedText text, tabular::decoded(input.bytes, {input.name}));
+  // With a stated encoding, the reader gets the bytes that are not UTF-8.
+  input.bytes =
+      tabular::checked_utf8(text.bytes, {input.name, bytes.size() % 7 < 4 ? "utf-8" : ""});
   if (bytes.size() % 2 == 0)
     input.known_columns = [] { return std::vector<std::string>{"a", "b"}; };
   if (bytes.size() % 5 == 0) input.name = "a.edges";

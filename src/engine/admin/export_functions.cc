@@ -15,6 +15,7 @@
 #include "engine/statements/label_table.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/result_types.h"
+#include "formats/input/input_paths.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
 #include "formats/output/writers.h"
@@ -47,30 +48,48 @@ class ExportRun {
 
   Result<ExportReport> to_directory(OutputTarget& files, std::string directory) {
     while (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
-    const std::string extension(kExportExtensions[static_cast<std::size_t>(format_)]);
     BRAID_TRY(files.create_directory(directory));
-    if (!is_table_format(format_)) return to_file(files, env::join(directory, "graph" + extension));
-    BRAID_ASSIGN(const auto tables, is_spread()
-                                        ? spread_tables()
-                                        : output::ExportTable::select(snapshot_.image(), options_));
-    for (const output::ExportTable& rows : tables) {
-      std::string stem = rows.file_stem();
-      if (is_spread() && std::ranges::count(tables, stem, &output::ExportTable::file_stem) > 1)
-        stem += rows.is_edge() ? ".edges" : ".nodes";
-      report_.files.push_back(env::join(directory, stem + extension));
+    if (!is_table_format(format_)) {
+      BRAID_TRY(check_other_files(files, directory, {"graph" + extension()}));
+      return to_file(files, env::join(directory, "graph" + extension()));
+    }
+    BRAID_ASSIGN(const auto tables, selected_tables());
+    const std::vector<std::string> names = file_names(tables);
+    BRAID_TRY(check_other_files(files, directory, names));
+    for (std::size_t i = 0; i < tables.size(); ++i) {
+      const output::ExportTable& rows = tables[i];
+      report_.files.push_back(env::join(directory, names[i]));
       BRAID_TRY(files.write(report_.files.back(),
                             [&](const ExportSink& sink) { return write_table(rows, sink); }));
-      if (is_spread() || !stem.starts_with('_')) continue;
-      BRAID_TRY(files.write(env::join(directory, tabular::table_marker_name(stem + extension)),
+      if (is_spread() || !names[i].starts_with('_')) continue;
+      BRAID_TRY(files.write(env::join(directory, tabular::table_marker_name(names[i])),
                             [](const ExportSink&) { return Status(Unit{}); }));
     }
-    if (options_.types.empty()) BRAID_TRY(warn_of_other_files(files, directory));
     BRAID_TRY(files.publish());
     return report_;
   }
 
  private:
   bool is_spread() const { return options_.columns && snapshot_.image().schema().is_schemaless(); }
+
+  std::string extension() const {
+    return std::string(kExportExtensions[static_cast<std::size_t>(format_)]);
+  }
+
+  Result<std::vector<output::ExportTable>> selected_tables() {
+    return is_spread() ? spread_tables() : output::ExportTable::select(snapshot_.image(), options_);
+  }
+
+  std::vector<std::string> file_names(const std::vector<output::ExportTable>& tables) const {
+    std::vector<std::string> names;
+    for (const output::ExportTable& rows : tables) {
+      std::string stem = rows.file_stem();
+      if (is_spread() && std::ranges::count(tables, stem, &output::ExportTable::file_stem) > 1)
+        stem += rows.is_edge() ? ".edges" : ".nodes";
+      names.push_back(stem + extension());
+    }
+    return names;
+  }
 
   Result<std::vector<output::ExportTable>> spread_tables() {
     const table::Image& image = snapshot_.image();
@@ -107,7 +126,7 @@ class ExportRun {
     if (format_ == ExportFormat::kJsonl) return export_jsonl(snapshot_, options_, sink);
     if (format_ == ExportFormat::kGraphml)
       return output::write_graphml(snapshot_.image(), options_,
-                                   snapshot_.permit().interruptible(sink), report_.warnings);
+                                   snapshot_.permit().interruptible(sink));
     if (options_.types.size() != 1) {
       return Error(ErrorCode::bad_request, "a file of this format holds exactly one type")
           .with("remedy", "name one type, or export to a directory");
@@ -128,19 +147,31 @@ class ExportRun {
     return output::write_csv(rows, format_ == ExportFormat::kCsvExcel, sink, report_.warnings);
   }
 
-  Status warn_of_other_files(OutputTarget& files, const std::string& directory) {
-    BRAID_ASSIGN(const auto names, files.list(directory));
-    for (const std::string& name : names) {
-      const bool is_data = std::ranges::any_of(
-          kExportExtensions, [&](std::string_view extension) { return name.ends_with(extension); });
-      if (!is_data || std::ranges::count(report_.files, env::join(directory, name)) > 0) continue;
-      report_.warnings.push_back(
-          fmt::format("{} has data files that are not part of this export, such as {}; remove them "
-                      "before loading the directory",
-                      directory, name));
-      break;
+  /// A load of the directory would add the rows of any data file besides `own`.
+  Status check_other_files(OutputTarget& files, const std::string& directory,
+                           const std::vector<std::string>& own) const {
+    BRAID_ASSIGN(const std::vector<std::string> names, files.list(directory));
+    std::vector<std::string> others = load::data_files_among(names);
+    const auto accept = [&](const std::vector<std::string>& accepted) {
+      std::erase_if(others,
+                    [&](const auto& name) { return std::ranges::count(accepted, name) > 0; });
+    };
+    accept(own);
+    // The types of a graph may be exported one at a time.
+    if (!others.empty() && !options_.types.empty() && is_table_format(format_)) {
+      ExportOptions all = options_;
+      all.types.clear();
+      BRAID_ASSIGN(const auto tables, ExportRun(snapshot_, format_, all).selected_tables());
+      accept(file_names(tables));
     }
-    return Unit{};
+    if (others.empty()) return Unit{};
+    return Error(
+               ErrorCode::bad_request,
+               fmt::format("{} has data files that are not part of this export, such as {}, and a "
+                           "load of the directory would add their rows",
+                           directory, others.front()))
+        .with("path", env::join(directory, others.front()))
+        .with("remedy", "export to a new directory, or remove those files");
   }
 
   const SnapshotCore& snapshot_;

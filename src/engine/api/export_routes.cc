@@ -32,7 +32,8 @@ std::string records_of_kind(std::string_view lines, bool wants_edges) {
 
 Status handle_export(Call& call) {
   BRAID_ASSIGN(const Snapshot snapshot, call.snapshot());
-  const ExportOptions options{call.texts("type_names"), call.flag("columns")};
+  const ExportOptions options{call.texts("type_names"),
+                              call.flag("columns") || /*LOSSY*/ call.flag("lossy")};
   const std::string_view media = preferred_media(call.header("accept"), kExportMedia);
   BodyStream body(call, media, snapshot_headers(snapshot));
   const ExportFormat format = kExportFormats[ops::enum_named<std::size_t>(kExportMedia, media)];
@@ -69,7 +70,8 @@ void add_export_routes(Routes& routes) {
        .request = {branch(), snapshot(),
                    list(text("type_names",
                              "Only these types; exactly one for CSV, Arrow and Parquet")),
-                   shape::flag("columns", "In those formats, a column per schemaless property")},
+                   shape::flag("columns", "In those formats, a column per schemaless property"),
+                   shape::flag("lossy", "In GraphML, replace the characters that XML cannot hold")},
        .response_types = {std::begin(kExportMedia), std::end(kExportMedia)},
        .operation = "export",
        .handle = handle_export});

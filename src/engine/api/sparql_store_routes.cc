@@ -74,7 +74,8 @@ Status handle_rdf_get(Call& call) {
   BRAID_ASSIGN(const std::string_view media, graph ? negotiate_media(call, rdf::kSyntaxMedia)
                                                    : negotiate_media(call, kDatasetMedia));
   BodyStream body = negotiated_body(call, media, snapshot);
-  return body.end(export_rdf(snapshot, {*rdf::syntax_of_media(media), graph}, body.sink()));
+  const RdfExportOptions options{*rdf::syntax_of_media(media), graph, call.flag("lossy")};
+  return body.end(export_rdf(snapshot, options, body.sink()));
 }
 
 Status store_uploaded_rdf(Call& call, bool replaces) {
@@ -115,12 +116,13 @@ void add_graph_store_routes(Routes& routes) {
   const shape::Fields fields = {name, shape::flag("default", "Selects the default graph"),
                                 shape::branch()};
   const std::vector<std::string> media(std::begin(rdf::kSyntaxMedia), std::end(rdf::kSyntaxMedia));
+  const shape::Field lossy = shape::flag("lossy", "Leave out what RDF cannot hold");
   routes.push_back({.name = "rdf_get",
                     .method = "GET",
                     .path = "/graphs/{graph}/rdf",
                     .summary = "Stream an RDF graph or the whole dataset",
                     .admission = Route::Admission::kStream,
-                    .request = shape::join(fields, {shape::snapshot()}),
+                    .request = shape::join(fields, {shape::snapshot(), lossy}),
                     .response_types = media,
                     .operation = "export",
                     .handle = handle_rdf_get});

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <string_view>
 #include <tuple>
@@ -151,6 +152,19 @@ Paths with_parts_in_order(const Paths& paths) {
 }
 
 }  // namespace
+
+Paths data_files_among(const Paths& names) {
+  Paths found;
+  std::ranges::copy_if(names, std::back_inserter(found), [](const std::string& name) {
+    if (name.starts_with('.') || name.starts_with("~$")) return false;
+    // Such a file is read only if an export wrote it.
+    if (name.starts_with('_'))
+      return name.ends_with(".csv") || name.ends_with(".arrow") || name.ends_with(".parquet");
+    return has_data_suffix(name) ||
+           (tabular::is_partition_name(name) && name.find('.') == std::string::npos);
+  });
+  return found;
+}
 
 Result<InputPaths> expand_input_paths(env::FileSystem& files, const Paths& names) {
   InputPaths all;

@@ -24,4 +24,7 @@ struct InputPaths {
 Result<InputPaths> expand_input_paths(env::FileSystem& files,
                                       const std::vector<std::string>& names);
 
+/// The entries of a directory that its load may read, as far as their names show.
+std::vector<std::string> data_files_among(const std::vector<std::string>& names);
+
 }  // namespace braid::load

@@ -58,14 +58,6 @@ RecordFault of_unclosed(std::string_view text, const RecordFault& fault) {
   return {ErrorCode::parse_error, "the record is not closed: '}' is missing", 0, 0, "", "'}'"};
 }
 
-/// Whether a file begins with a UTF-16 or UTF-32 byte order mark, or with a bracket in UTF-16.
-bool is_wide_encoding(std::string_view text) {
-  using std::string_view_literals::operator""sv;
-  constexpr std::string_view kStarts[] = {"\xFF\xFE"sv, "\xFE\xFF"sv, "\0\0\xFE"sv, "{\0"sv,
-                                          "\0{"sv,      "[\0"sv,      "\0["sv};
-  return std::ranges::any_of(kStarts, [text](auto start) { return text.starts_with(start); });
-}
-
 /// Where the next record begins, if the first line of `text` is a record that lacks its end.
 std::optional<std::size_t> after_unclosed_line(std::string_view text) {
   const std::size_t end = base::find_line_end(text);
@@ -234,10 +226,6 @@ Result<bool> JsonlReader::skip_to_record() {
     while (window().size() < kByteOrderMark.size()) {
       BRAID_ASSIGN(const bool more, fill());
       if (!more) break;
-    }
-    if (is_wide_encoding(window())) {
-      return fault_error({}, {ErrorCode::parse_error, "the text is UTF-16 or UTF-32, not UTF-8", 0,
-                              1, "", "UTF-8", "save the file as UTF-8, or convert it with iconv"});
     }
     if (window().starts_with(kByteOrderMark)) {
       begin_ += kByteOrderMark.size();

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/util/percent.h"
+#include "base/util/references.h"
 #include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "formats/output/buffered_sink.h"
@@ -133,9 +134,7 @@ std::vector<GraphmlAttribute> graphml_attributes(const ExportTable& rows,
 class GraphmlWriter {
  public:
   GraphmlWriter(const table::Image& image, const ExportOptions& options, const ExportSink& sink)
-      : image_(image), types_(options.types), out_(sink) {}
-
-  std::uint64_t replaced_characters() const { return replaced_; }
+      : image_(image), types_(options.types), is_lossy_(options.columns /*LOSSY*/), out_(sink) {}
 
   Status write() {
     BRAID_ASSIGN(tables_, ExportTable::select(image_, {types_}));
@@ -186,21 +185,31 @@ class GraphmlWriter {
                               : std::ranges::count(types_, type.name) > 0;
   }
 
-  Status write_rows(void (GraphmlWriter::*append)(const Element&)) {
+  Status write_rows(Status (GraphmlWriter::*append)(const Element&)) {
     for (const ExportTable& rows : tables_) {
-      BRAID_TRY(rows.scan_stored([&](const table::RowImage& row, const schema::EdgeType* edge) {
-        text_.clear();
-        if (edge != nullptr || is_selected_node(rows.type(), row))
-          (this->*append)({rows, row, edge});
-        return out_.append(text_);
-      }));
+      BRAID_TRY(
+          rows.scan_stored([&](const table::RowImage& row, const schema::EdgeType* edge) -> Status {
+            text_.clear();
+            if (edge != nullptr || is_selected_node(rows.type(), row))
+              BRAID_TRY((this->*append)({rows, row, edge}));
+            return out_.append(text_);
+          }));
     }
     return Unit{};
   }
 
-  void append_new_keys(const Element& element) {
+  Status append_new_keys(const Element& element) {
     const bool is_edge = element.edge != nullptr;
     for (const GraphmlAttribute& each : graphml_attributes(element.rows, element.row)) {
+      if (!is_lossy_ && !(is_xml_text(each.name) && is_xml_text(each.text))) {
+        return Error(ErrorCode::unsupported,
+                     "GraphML cannot hold a control character in this row, so it would be replaced")
+            .with("type", table::shown_type_name(element.rows.type(), element.row))
+            .with("id", element.row.id)
+            .with("field", each.name)
+            .with("remedy",
+                  "export JSON Lines, or pass <lossy> to write U+FFFD for such characters"_refs);
+      }
       const std::size_t number = keys_.size();
       if (!keys_.try_emplace({is_edge, each.name, each.type, each.note}, number).second) continue;
       text_ += fmt::format(R"(<key id="d{}" for="{}")", number, is_edge ? "edge" : "node");
@@ -208,9 +217,10 @@ class GraphmlWriter {
       append_xml_attribute("attr.type", each.type);
       text_ += each.note.empty() ? "/>\n" : "><desc>braid:" + each.note + "</desc></key>\n";
     }
+    return Unit{};
   }
 
-  void append_element(const Element& element) {
+  Status append_element(const Element& element) {
     const schema::EdgeType* const edge = element.edge;
     if (edge == nullptr) {
       text_ += "<node";
@@ -236,6 +246,7 @@ class GraphmlWriter {
       text_ += "</data>";
     }
     text_ += edge == nullptr ? "</node>\n" : "</edge>\n";
+    return Unit{};
   }
 
   void append_xml_attribute(std::string_view name, std::string_view value) {
@@ -249,7 +260,6 @@ class GraphmlWriter {
       if (const std::size_t bytes = non_xml_bytes(text.substr(i)); bytes > 0) {
         text_ += "\uFFFD";
         i += bytes - 1;
-        ++replaced_;
         continue;
       }
       switch (text[i]) {
@@ -268,28 +278,20 @@ class GraphmlWriter {
 
   const table::Image& image_;
   const std::vector<std::string>& types_;
+  bool is_lossy_;
   BufferedSink out_;
   std::vector<ExportTable> tables_;
   std::unordered_set<std::string> endpoints_;
   /// The number of each key, by whether it is for edges, its name, its type and its note.
   std::map<std::tuple<bool, std::string, std::string_view, std::string>, std::size_t> keys_;
   std::string text_;
-  std::uint64_t replaced_ = 0;
 };
 
 }  // namespace
 
 Status write_graphml(const table::Image& image, const ExportOptions& options,
-                     const ExportSink& sink, std::vector<std::string>& warnings) {
-  GraphmlWriter writer(image, options, sink);
-  BRAID_TRY(writer.write());
-  if (writer.replaced_characters() > 0) {
-    warnings.push_back(
-        fmt::format("characters that XML cannot hold were replaced by U+FFFD ({} in all); the "
-                    "other formats keep them",
-                    writer.replaced_characters()));
-  }
-  return Unit{};
+                     const ExportSink& sink) {
+  return GraphmlWriter(image, options, sink).write();
 }
 
 }  // namespace braid::output

@@ -215,6 +215,7 @@ class SourceReader {
 
   /// Call it after the last source.
   Status finish() const {
+    BRAID_TRY(opener_.check_options());
     RefreshLoad* const refresh = target_.planned.refresh;
     if (refresh != nullptr) refresh->name_inputs(target_.planned);
     BRAID_TRY(settle_empty_tables(target_, stated_));
@@ -280,14 +281,6 @@ class SourceReader {
   }
 
   Status read_records(load::ByteSource records, const InputOptions& options) {
-    const auto warn_of_options = [&]() -> Status {
-      if (options.type.empty() && options.rename.empty() && options.skip.empty()) return Unit{};
-      return warn({.kind = "ignored_option",
-                   .message = "<type>, <rename> and <skip_column> have no effect on records in "
-                              "Braid's own format"_refs});
-    };
-    // An empty file is read as records too, and for an overwrite its --type matters.
-    if (target_.options.mode != LoadMode::kOverwrite) BRAID_TRY(warn_of_options());
     Segments segments(std::move(records));
     load::Text text{name_, [&segments] { return segments.next(); }, record_bytes_max(),
                     options.values, target_.options.skip_bad_rows};
@@ -308,7 +301,6 @@ class SourceReader {
     for (;;) {
       BRAID_ASSIGN(auto blocks, reader.next());
       if (blocks.empty()) return Unit{};
-      BRAID_TRY(warn_of_options());
       BRAID_TRY(warn(reader.warnings()));
       BRAID_TRY(add(std::move(blocks)));
       BRAID_TRY(target_.rows.spill_taken());

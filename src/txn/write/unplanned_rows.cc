@@ -151,12 +151,12 @@ class UnplannedRows {
       for (const table::RowImage& edge : edges) {
         const auto column = columns.find(std::string(RowFields(type, edge).label()));
         if (column == columns.end() || loaded_edges_.contains(column->first)) continue;
-        BRAID_TRY(
-            load_.warn({"unconnected_rows",
-                        fmt::format("stored rows have {} edges, but this load makes none; <infer> "
-                                    "makes them, and lets later loads do the same"_refs,
-                                    column->first),
-                        table.name, 0, column->second}));
+        BRAID_TRY(load_.warn(
+            {"unconnected_rows",
+             fmt::format("stored rows have {} edges, but this load would make none; pass "
+                         "<infer>, which makes them in this and in later loads"_refs,
+                         column->first),
+             table.name, 0, column->second}));
       }
     }
     return Unit{};
@@ -180,8 +180,8 @@ class UnplannedRows {
     const std::string column = properties_of(*node.type, reference->arguments).back();
     if (key_text_of(RowFields(node).find(column)).empty()) return Unit{};
     return load_.warn({"unconnected_rows",
-                       fmt::format("records in Braid's own format give no {} edges; add the edges, "
-                                   "or load the rows as a table",
+                       fmt::format("records in Braid's own format give no {} edges; give the edges "
+                                   "in the same load, or load the rows as a table",
                                    reference->arguments.front()),
                        "", 0, column});
   }

@@ -47,19 +47,35 @@ class Rows(CsvCase):
             found = self.query(f"{LISTS} FIELDTERMINATOR '{delimiter}' RETURN linenumber(), row")
             self.assertTrue(found == expected, delimiter)
 
-    def test_uneven_rows_are_accepted_with_a_warning(self):
-        self.save('a,b\n1,""\n2,x,extra\n\n3\n4,"say \\"hi\\""\n')
+    def test_short_rows_and_repeated_headers_get_a_warning(self):
+        self.save('a,b\n1,""\n2,x,,""\n\n3\n\ufeffa,b\n4,"say \\"hi\\""\n')
         self.assertEqual(self.column(MAPS + "RETURN row.b"), ["", "x", None, 'say "hi"'])
         for command, text in (("query", "RETURN row"), ("query --format csv", "RETURN row"),
                               ("mutate", "CREATE ()"),
                               ("mutate", "CALL () { CREATE () } IN TRANSACTIONS")):
             warnings = self.start(command + " -e", MAPS + text).stderr.decode()
-            self.assertRegex(warnings, "line 3: .* more fields.*\n.*line 5: .* fewer fields")
+            self.assertRegex(warnings, "line 5: .* fewer fields.*\n.*line 6: .* repeats the header")
 
-    def test_quotes_that_may_hide_rows_get_a_warning_with_a_remedy(self):
-        self.save('a,b\n1,"x\n2,y\n3,z"\n')
-        warnings = self.start("query -e", MAPS + "RETURN row").stderr.decode()
-        self.assertIn("use braid load with --quotes no", warnings)
+    def test_rows_that_would_be_misread_are_refused(self):
+        for content, line, words in (
+                (b"a,b\n1,x\n2,\xa3\xf3d\x9f\n", 3, "not UTF-8"),
+                ("a,b\n1,x\n".encode("utf-16-le"), 1, "not UTF-8"),
+                ("a,b\n1,x\n2,y,z\n", 3, "omit WITH HEADERS"),
+                ("a,b,\n1,x,y\n", 2, "omit WITH HEADERS"),
+                ("a,b,a\n1,2,3\n", 1, "omit WITH HEADERS"),
+                ('a,b\n1,"x\n2,y\n3,z"\n', 2, "braid load with --quotes no")):
+            self.save(content)
+            error = self.refused("parse_error", "mutate -e", MAPS + "CREATE ()")
+            self.assertEqual(error["details"]["line"], str(line))
+            self.assertIn(words, str(error))
+            self.assertNotIn("--encoding", str(error))
+        self.assertEqual(self.commits(), [])
+
+    def test_lists_and_texts_of_several_lines_keep_every_value(self):
+        self.save("a,a\n1,2,3\n")
+        self.assertEqual(self.column(LISTS + "RETURN row"), [["a", "a"], ["1", "2", "3"]])
+        self.save('a,b\r\n1,"x\n2,y"\r\n')
+        self.assertEqual(self.column(MAPS + "RETURN row.b"), ["x\n2,y"])
 
     def test_the_functions_follow_the_row(self):
         self.save("x\ny\n")

@@ -36,13 +36,13 @@ class OmniGraph(GraphCase):
         self.assertTrue(self.json("load --data rows.jsonl --key k")["replayed"])
         self.assertEqual(self.query(STEP), [(1, 2, 2, 1)])
 
-    def test_ambiguous_endpoints_warn_once_unless_the_style_is_given(self):
+    def test_ambiguous_endpoints_are_refused_unless_the_style_is_given(self):
         self.save([{"type": "Cell", "data": cell["data"]} for cell in CELLS] + [NEXT])
-        for option, warnings, step in (("", 1, (2, 1, 1, 2)), ("--ids braid", 0, (2, 1, 1, 2)),
-                                       ("--ids omnigraph", 0, (1, 2, 2, 1))):
+        for style, step in (("braid", (2, 1, 1, 2)), ("omnigraph", (1, 2, 2, 1))):
             self.create(GRID, [])
-            done = self.start(f"load --data rows.jsonl {option}")
-            self.assertEqual(done.stderr.count(b"--ids omnigraph"), warnings)
+            error = self.refused("bad_request", "load --data rows.jsonl")
+            self.assertIn(f"--ids {style}", error["message"])
+            self.braid(f"load --data rows.jsonl --ids {style}")
             self.assertEqual(self.query(STEP), [step])
 
     def test_mixed_styles_are_refused(self):

@@ -64,7 +64,7 @@ class Layout(CsvCase):
         for data in [
             *(CLEAN.replace(",", mark) for mark in (";", "\t", "|")),
             *(CLEAN.replace("\n", end) for end in ("\r\n", "\r", "\r\r\n", ",\n", "\n,,\n \n")),
-            *(CLEAN.encode(name) for name in ("utf-8-sig", "utf-16", "utf-16-be", "utf-32")),
+            *(CLEAN.encode(name) for name in ("utf-8-sig", "utf-16", "utf-32")),
             *(tool.compress(CLEAN[:20].encode()) + tool.compress(CLEAN[20:].encode())
               for tool in (gzip, bz2, lzma)),
             "\n\n" + CLEAN.rstrip(), CLEAN + "\x1a", "sep=^\n" + CLEAN.replace(",", "^"),
@@ -82,7 +82,6 @@ class Layout(CsvCase):
             ("# note\n" * 150 + CLEAN, "--skip-lines 150"),
             (CLEAN.replace("Bob", "# new\nBob"), "# new"),
             (CLEAN.replace("Bob", "\ufeffname,age,city\nBob"), "repeat the header"),
-            (CLEAN.encode("cp1252"), "--encoding"),
             ("Ann,30,Köln,\nBob,,Oslo,\n", "--no-header"),
         ]:
             self.check({"rows.csv": data}, warning=warning)
@@ -92,6 +91,7 @@ class Layout(CsvCase):
         for data, options in [
             ('a "title\n' + CLEAN, "--skip-lines 1"),
             (CLEAN.encode("cp850"), "--encoding cp850"),
+            (CLEAN.encode("utf-16-be"), "--encoding utf-16-be"),
             (CLEAN.replace(",", ":"), "--delimiter :"),
             (CLEAN.replace(",,", ",?,"), "--null ?"),
             (body, "--columns name,age,city"),
@@ -130,10 +130,6 @@ class Layout(CsvCase):
         self.load_files(files, "--no-header --columns from,to", kind="--type Knows")
         self.assertEqual(self.edges(), [("Ann", "Bob"), ("Bob", "Ann")])
 
-    def test_a_total_is_loaded_with_a_warning(self):
-        self.assert_warns_once(self.load_csv(CLEAN + "Total,30,\n,,\n"), "if it is a total")
-        self.assertEqual(self.values("age"), {"Ann": 30, "Total": 30})
-
     def test_faults_name_their_cause(self):
         for data, cause in [
             (CLEAN + "Cy,1\n", "2 fields instead of 3"),
@@ -149,11 +145,6 @@ class Layout(CsvCase):
             with self.subTest(data=data):
                 self.assertIn(cause, self.load_csv(data, status=1))
         self.assertEqual(self.people(), {})
-
-    def test_encoding_is_detected_late(self):
-        data = "name,city\n" + "".join(f"p{i},{'x' * 999}\n" for i in range(700)) + "z,5 €\n"
-        self.assert_warns_once(self.load_csv(data.encode("cp1252")), "--encoding")
-        self.assertEqual(self.values("city")["z"], "5 €")
 
     @extended
     def test_what_python_writes_is_read_back(self):

@@ -82,7 +82,7 @@ class GraphFileCase(GraphCase):
 
 class Formats(GraphFileCase):
     def test_graphml_keeps_attributes_and_reports_the_rest(self):
-        warnings = self.read(sample("attributes.graphml"))
+        warnings = self.read(sample("attributes.graphml"), "--skip-hyperedges")
         self.assertEqual(self.nodes, {"a": {"type": "grün", "n:ID": -7, "id": "007"},
                                       "b": {"type": "<b> ", "parent": "a"}, "c&d": {}})
         self.assertCountEqual(self.links, [
@@ -123,7 +123,8 @@ class Formats(GraphFileCase):
 
     def test_gml(self):
         for encoding, schema in (("utf-8-sig", None), ("latin-1", "schemaless")):
-            warnings = self.read(sample("nested.gml").encode(encoding), schema=schema)
+            warnings = self.read(sample("nested.gml").encode(encoding), f"--encoding {encoding}",
+                                 schema=schema)
             self.assertEqual(self.nodes, {
                 "1": {"id": 1, "label": 'Süd & "A&M" é李 #1', "tag": ["a", "b"]},
                 "2": {"id": 2, "tag": ["c"],

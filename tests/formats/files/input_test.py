@@ -116,8 +116,8 @@ class InputTest(GraphCase):
     def test_padding_and_encodings(self):
         self.create(rows=[])
         text, file = json.dumps(node("a")), self.folder / "rows.gz"
-        for encoding in ("utf-16", "utf-16-le", "utf-16-be"):
-            file.write_bytes(gzip.compress(text.encode(encoding)))
+        for encoding in ("utf-16-le", "utf-16-be"):
+            file.write_bytes(gzip.compress(("\ufeff" + text).encode(encoding)))
             self.assertEqual(self.json("load --data rows.gz --dry-run")["nodes_inserted"], 1)
         padded = gzip.compress(text.encode()) + bytes(70_000)
         file.write_bytes(padded + b"x")

@@ -218,11 +218,6 @@ class Inference(FileCase):
             with self.subTest(name=name):
                 self.assertIn(declaration, self.infer({name: text} | nodes)[0])
 
-    def test_an_ambiguous_endpoint_is_reported(self):
-        _, warnings = self.infer(
-            {"people.csv": PEOPLE, "pets.csv": PEOPLE, "has.csv": "src,dst\n1,2"})
-        self.assertEqual(warnings, ["endpoint_type"] * 2)
-
     def test_a_table_of_edges_is_no_endpoint(self):
         files = {"follows.csv": "from,to\nAnn,Bob\n", "lives.csv": "a,b\nAnn,Rome\nBob,Rome\n",
                  "towns.csv": "name\nRome\n", "users.csv": "name\nAnn\nBob\nCy\n"}
@@ -237,7 +232,7 @@ class Inference(FileCase):
         self.assertEqual(self.infer(LDBC), (
             "node Person { id: I64 @key birthday: I64? } "
             "node Place { id: I64 @key zip: String? label: String? } "
-            "edge IsLocatedIn: Person -> Place, Place -> Place", ["time_unit", "extra_labels"]))
+            "edge IsLocatedIn: Person -> Place, Place -> Place", ["time_unit", "label_property"]))
         self.assertEqual(len(self.edges()), 3)
         self.infer(LDBC, "--time-unit", "digits")
         self.assertEqual(self.data("Person")[0]["birthday"], "1989-12-03")

@@ -136,8 +136,9 @@ class Sqlite(TableSetCase):
                                  (2, 'five', 3, 3, 8, '', 2);
             CREATE TABLE u(k, mixed);
             INSERT INTO u VALUES (3, 0.5), (4, 'x')""")
-        self.assertEqual(self.warnings_of("a.db"), [
-            ("declared_type", "b"), ("encoding", "old"), ("missing_values", "blank"),
+        self.assert_refused("parse_error", "a.db --rejects bad.jsonl", "--encoding")
+        self.assertEqual(self.warnings_of("a.db --encoding windows-1252"), [
+            ("declared_type", "b"), ("missing_values", "blank"),
             ("mixed_values", "mixed"), ("mixed_values", "mixed")])
         self.assert_stored("k,mixed,blank,price,zip,old,b", [
             (1, 5, None, 2.0, "007", "Köln", 1), (2, "five", 3, 3.0, "8", "", 2),

@@ -125,8 +125,12 @@ class Shapes(FileCase):
                       {"a.jsonl": json_lines({"type": "A", "data": {"n": "bad", "id": 1}})}]:
             self.load_files(nodes | rest, "--rejects", "bad.csv", schema=LINKED)
             self.assertEqual(self.edges(), [("1", "2")])
-        self.assertIn("no readable id", self.load_files(
-            {"A.csv": "id,n\n5,5\n1,2,3\n"} | rest, "--rejects", "bad.csv", schema=LINKED))
+        self.create(LINKED, rows=())
+        (self.folder / "A.csv").write_text("id,n\n5,5\n1,2,3\n")
+        load = "load --rejects bad.csv --data A.csv --data B.csv --data E.csv"
+        self.assertIn("no readable id", self.refused("bad_request", load)["message"])
+        self.braid(f"{load} --from-type B --to-type B")
+        self.assertEqual(self.edges(), [("1", "2"), ("2", "1")])
 
     @extended
     def test_edge_lists(self):

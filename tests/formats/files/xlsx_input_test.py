@@ -92,7 +92,7 @@ class Xlsx(TableSetCase):
         self.write(["a", "b"])
         self.assertEqual(self.warnings_of("a.xlsx"), [("header", "")])
         self.write(["a", "b"], ["c", "d"], ["a", "b"])
-        self.assertEqual(self.warnings_of("a.xlsx --header"), [("repeated_header", "")])
+        self.assertEqual(self.warnings_of("a.xlsx --header"), [])
 
     def test_dates(self):
         for cell, is_1904, expected in [
@@ -116,8 +116,11 @@ class Xlsx(TableSetCase):
                    [2, (' t="e"', "<f>1/0</f><v>#DIV/0!</v>")], [3, (' t="str"', '<f>""</f><v/>')],
                    [4, ("", "<f>A2</f><v>0</v>")], settings='<calcPr fullCalcOnLoad="1"/>')
         self.assert_refused("parse_error", "a.xlsx", "C2 has no saved result")
-        self.assertEqual(self.warnings_of("a.xlsx --skip-column y"),
-                         [("error_cells", "x"), ("formula_results", "x")])
+        self.assert_refused("bad_request", "a.xlsx --skip-column y", "B5 has the saved result 0")
+        self.write(["k", "x"], [1, ("", "<f>1+1</f><v>2</v>")],
+                   [2, (' t="e"', "<f>1/0</f><v>#DIV/0!</v>")], [3, (' t="str"', '<f>""</f><v/>')],
+                   [4, ("", "<f>A2</f><v>0</v>")])
+        self.assertEqual(self.warnings_of("a.xlsx"), [("error_cells", "x")])
         self.assert_stored("k,x", [(1, 2), (2, None), (3, None), (4, 0)])
 
     def test_layouts(self):
@@ -127,7 +130,15 @@ class Xlsx(TableSetCase):
             ([["Exported", 2024], [], head, *data], "", ["title_rows"]),
             ([["p", "q"], head, *data], "--skip-lines 1", []),
             ([[], *([None, k, None, x] for k, x in (head, *data))], "", []),
-            ([head, [], data[0], [], data[1]], "", ["rows_after_gap"]),
+            ([head, [], data[0], [], data[1]], "--after-gap keep", []),
+            ([head, *data, [], ["Source: a survey"], [], [1, 2, 3]], "--after-gap skip", []),
+            ([head, data[0], head, data[1]], "", ["repeated_header"]),
+            ([head, data[0], [], head, data[1]], "", ["repeated_header"]),
+            ([head, *data, ["Total", 3]], "", ["total_row"]),
+            ([head, *data, [], [None, 3]], "", ["total_row"]),
+            ([head, *data, ["Total", ("", "<f>SUM(B2:B3)</f><v/>")]], "", ["total_row"]),
+            ([head, *data, ["Total", 3], [], ["Note"]], "--after-gap skip", ["total_row"]),
+            ([head, *data, ["Total", 7]], "--total-row skip", []),
             ([head, data[0], ["b", ("", "<f>SUM(B2,1)</f><v>2</v>")]], "", ["total_row"]),
             (data, "--columns k,x", ["header"]),
             (data, "--no-header --columns k,x", []),
@@ -138,6 +149,29 @@ class Xlsx(TableSetCase):
                 self.write(*rows)
                 self.assertEqual([kind for kind, _ in self.warnings_of(f"a.xlsx {options}")], kinds)
                 self.assert_stored("k,x", [("a", 1), ("b", 2)])
+
+    def test_rows_below_a_gap_are_refused(self):
+        for count in (2, 150):
+            self.write(["k", "x"], *([i, i] for i in range(count)), [], ["Source: a survey"])
+            error = self.refused("bad_request", "load --data a.xlsx")
+            self.assertEqual(error["details"]["line"], str(count + 3))
+            self.assertIn("--after-gap skip", error["details"]["remedy"])
+        self.assertEqual(self.stored("k"), [])
+
+    def test_totals_and_headers_of_a_long_sheet_leave_its_columns_numeric(self):
+        head, rows = ["k", "x"], [[i, 0.1] for i in range(200)]
+        for table in ([*rows, ["Total", 20]], [*rows[:150], head, *rows[150:]]):
+            self.create_schemaless()
+            self.write(head, *table)
+            self.braid("load --data a.xlsx")
+            self.assert_stored("k,x", [tuple(row) for row in rows])
+
+    def test_a_total_that_is_kept_or_is_no_sum_is_data(self):
+        for number, options in ((3, "--total-row keep"), (7, "")):
+            self.create_schemaless()
+            self.write(["k", "x"], ["A", 1], ["B", 2], ["Total", number])
+            self.braid(f"load --data a.xlsx {options}")
+            self.assert_stored("k,x", [("A", 1), ("B", 2), ("Total", number)])
 
     def test_merged_cells(self):
         self.write(["Title"], ["k", "home"], [None, "city", "zip"], [1, "Rome", 5], [2, None, 6],

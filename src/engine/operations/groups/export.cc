@@ -42,6 +42,8 @@ constexpr Field kColumns = flag_field(
 constexpr Field kRdfGraph{.name = "rdf_graph",
                           .placeholder = "IRI",
                           .help = "Export only the triples of this named graph, or of \"default\""};
+constexpr Field kLossy =
+    flag_field("lossy", "Leave out or replace what RDF or GraphML cannot hold, instead of failing");
 
 std::optional<RdfSyntax> rdf_syntax_of(const Arguments& arguments) {
   if (!arguments.has(kFileFormat)) return rdf::syntax_of_path(arguments.text(kOutput));
@@ -105,7 +107,7 @@ Status reply_csv_lines(Call& call, std::string_view lines) {
 
 Status write_rdf(Call& call, const Snapshot& snapshot, RdfSyntax syntax) {
   const Arguments& arguments = call.arguments();
-  RdfExportOptions selected{syntax};
+  RdfExportOptions selected{.syntax = syntax, .lossy = arguments.has(kLossy)};
   if (arguments.has(kRdfGraph))
     selected.graph = arguments.text(kRdfGraph) == "default" ? "" : arguments.text(kRdfGraph);
   const auto produce = [&](const ExportSink& sink) { return export_rdf(snapshot, selected, sink); };
@@ -119,14 +121,11 @@ Result<ExportReport> write_export(Call& call, const Snapshot& snapshot) {
   const Arguments& arguments = call.arguments();
   if (const auto syntax = rdf_syntax_of(arguments)) {
     BRAID_TRY(write_rdf(call, snapshot, *syntax));
-    ExportReport written;
-    written.warnings.emplace_back(
-        "RDF has no edge properties, parallel edges, empty lists or repeated list elements; if the "
-        "graph has any, use JSON Lines for an exact copy");
-    return written;
+    return ExportReport();
   }
   const ExportFormat format = file_format_of(arguments);
-  const ExportOptions selected{arguments.texts(kType), arguments.has(kColumns)};
+  const ExportOptions selected{arguments.texts(kType),
+                               arguments.has(kColumns) || /*LOSSY*/ arguments.has(kLossy)};
   if (has_path(arguments)) {
     const std::string path = arguments.text(kOutput);
     BRAID_ASSIGN(engine::OutputTarget* const files, call.output_files());
@@ -164,8 +163,8 @@ void declare(Operations& table) {
        .examples = {"braid export shop.braid > shop.jsonl",
                     "braid export shop.braid --type Person --format arrow > person.arrow",
                     "braid export shop.braid --format csv --output tables"},
-       .fields =
-           fields(kGraph, kType, kFileFormat, kOutput, kColumns, kRdfGraph, kReadFields, kUpTo),
+       .fields = fields(kGraph, kType, kFileFormat, kOutput, kColumns, kRdfGraph, kLossy,
+                        kReadFields, kUpTo),
        .access = {{kExport, kRead}},
        .check = check_output,
        .run = run_export,

@@ -20,6 +20,7 @@
 #include "engine/operations/words.h"
 #include "engine/operations/work/item_input.h"
 #include "engine/operations/work/worker_steps.h"
+#include "formats/input/tabular/encoding.h"
 
 namespace braid::ops::work_group {
 namespace {
@@ -215,6 +216,7 @@ Status run_submit(Call& call) {
   int parts = 0;
   if (arguments.has(kItems)) {
     BRAID_ASSIGN(text, call.read_input(arguments.text(kItems), kItemFileBytesMax));
+    BRAID_ASSIGN(text, tabular::decoded_text(text, {arguments.text(kItems)}));
     // This pass finds any malformed line before the first commit.
     BRAID_TRY(
         each_submission(call, text, defaults, [&](std::span<const work::NewItem> items) -> Status {

@@ -9,8 +9,11 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "formats/input/decompress.h"
 #include "formats/input/tabular/csv/plain_rows.h"
+#include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/open_input.h"
 #include "query/plan/external_calls.h"
 #include "query/runtime/built_in_procedure.h"
@@ -36,7 +39,6 @@ class CsvCursor final : public runtime::ProcedureCursor {
     memory_.clear();
     columns_.clear();
     warned_.clear();
-    decoding_ = {};
     width_ = 0;
     has_header_ = arguments[1].is_true();
     BRAID_ASSIGN(LoadSource source,
@@ -44,7 +46,7 @@ class CsvCursor final : public runtime::ProcedureCursor {
     BRAID_ASSIGN(tabular::Input input, tabular::input_of(std::move(source)));
     load::count_decoder_memory(input.bytes,
                                [this](std::uint64_t bytes) { return memory_.grow(bytes); });
-    BRAID_TRY(tabular::decode_text(input, decoding_));
+    BRAID_TRY(tabular::decode_text(input));
     file_ = Datum::string(input.name);
     std::optional<char> delimiter;
     if (!arguments[2].is_null()) delimiter = arguments[2].text().front();
@@ -59,8 +61,11 @@ class CsvCursor final : public runtime::ProcedureCursor {
   }
 
   Result<bool> next(Datum::List& row) override {
-    BRAID_ASSIGN(const bool has_row, read_row());
-    if (!has_row) return false;
+    do {
+      BRAID_ASSIGN(const bool has_row, read_row());
+      if (!has_row) return false;
+    } while (has_header_ && skips_repeated_header());
+    if (has_header_) BRAID_TRY(check_width());
     row[0] = has_header_ ? as_map() : as_list();
     row[1] = Datum::natural(rows_->line());
     row[2] = file_;
@@ -83,11 +88,10 @@ class CsvCursor final : public runtime::ProcedureCursor {
     if (!has_row) return false;
     const tabular::csv::SplitRow& row = rows_->row();
     BRAID_TRY(context_.budget.step(std::max(row.fields, width_)));
-    if (!decoding_.all().empty()) warn("the file is not UTF-8 and was read as Windows-1252");
     if (rows_->may_hide_rows(width_)) {
-      warn(
-          "a pair of quotes joins lines that look like rows into one row; if the quotes are text, "
-          "use <@load> with <quotes no>"_refs);
+      return rows_->fault("a pair of quotes joins lines that look like rows into one row",
+                          "use <@load> with <quotes no> if the quotes are text, and otherwise "
+                          "with <quotes yes>"_refs);
     }
     if (width_ != 0) return true;
     width_ = row.fields;
@@ -103,8 +107,11 @@ class CsvCursor final : public runtime::ProcedureCursor {
       const std::string_view name = rows_->cells()[i].text;
       if (name.empty()) {
         warn("a column has no name and is ignored");
-      } else if (!columns_.insert_or_assign(std::string(name), i).second) {
-        warn("several columns have the same name, and only the last is read");
+      } else if (!columns_.emplace(name, i).second) {
+        return rows_
+            ->fault("two columns have the name '" + base::excerpt(name) + "'",
+                    "rename one of them, or omit WITH HEADERS to read each row as a list")
+            .with("field", base::excerpt(name));
       } else if (name.starts_with(' ') || name.ends_with(' ')) {
         warn("the spaces around a column name are part of that name");
       }
@@ -124,16 +131,31 @@ class CsvCursor final : public runtime::ProcedureCursor {
     return Datum::list(std::move(fields));
   }
 
-  Datum as_map() {
-    const tabular::csv::SplitRow& row = rows_->row();
-    if (row.filled > named_width_) {
-      warn(
-          "the row has more fields than the header, and extra fields are ignored; quote the "
-          "values that contain the delimiter");
+  /// A value of a single column may equal its name.
+  bool skips_repeated_header() {
+    std::string_view text = rows_->row().text;
+    if (text.starts_with(tabular::kUtf8Bom)) text.remove_prefix(tabular::kUtf8Bom.size());
+    if (named_width_ < 2 || text != header_) return false;
+    warn("skipped a row that repeats the header");
+    return true;
+  }
+
+  Status check_width() {
+    const std::vector<tabular::Cell>& cells = rows_->cells();
+    for (std::size_t i = named_width_; i < cells.size(); ++i) {
+      if (base::trim_blanks(cells[i].text).empty()) continue;
+      return rows_->fault(
+          fmt::format("the row has a value in field {}, but the header names only {}", i + 1,
+                      named_width_),
+          "quote the values that contain the delimiter, or omit WITH HEADERS to read each row as "
+          "a list");
     }
-    if (row.fields < named_width_)
+    if (cells.size() < named_width_)
       warn("the row has fewer fields than the header, and missing fields are null");
-    if (row.text == header_) warn("the row repeats the header and was read as data");
+    return Unit{};
+  }
+
+  Datum as_map() const {
     Datum::Map entries;
     entries.reserve(columns_.size());
     for (const auto& [name, position] : columns_) entries.emplace_back(name, field(position));
@@ -145,7 +167,6 @@ class CsvCursor final : public runtime::ProcedureCursor {
   const Caller* caller_;
   datum::Reservation buffers_;
   datum::Reservation memory_;
-  load::Warnings decoding_;
   std::optional<tabular::csv::PlainRows> rows_;
   Datum file_;
   bool has_header_ = false;

@@ -8,10 +8,10 @@
 #include "engine/statements/rdf/rdf_access.h"
 #include "engine/statements/statement_write.h"
 #include "formats/input/tabular/encoding.h"
-#include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/open_input.h"
 #include "formats/output/buffered_sink.h"
 #include "query/lang/sparql/rdf/formats.h"
+#include "query/lang/sparql/rdf/losses.h"
 #include "query/lang/sparql/rdf/naming.h"
 #include "query/lang/sparql/rdf/reader.h"
 #include "query/lang/sparql/rdf/writer.h"
@@ -28,13 +28,9 @@ struct RdfDocument {
 Result<std::string> read_rdf_text(LoadSource source, datum::Budget& budget,
                                   datum::Reservation& memory) {
   BRAID_ASSIGN(tabular::Input input, tabular::input_of(std::move(source)));
-  tabular::Lookahead head(std::move(input.bytes));
-  BRAID_TRY(head.fill(4));
-  const std::string encoding(tabular::wide_encoding_of(head.text()));
-  load::ByteSource bytes = std::move(head).into_source();
-  if (!encoding.empty()) {
-    BRAID_ASSIGN(bytes, tabular::transcoded(std::move(bytes), encoding, input.name));
-  }
+  const tabular::TextFile file{.name = input.name, .allows_nul = true};
+  BRAID_ASSIGN(tabular::DecodedText decoded, tabular::decoded(std::move(input.bytes), file));
+  const load::ByteSource bytes = tabular::checked_utf8(std::move(decoded.bytes), file);
   std::string text;
   std::string piece(output::BufferedSink::kPieceBytes, '\0');
   while (true) {
@@ -128,7 +124,7 @@ Result<RdfLoadResult> commit_rdf_load(GraphCore& core, std::vector<RdfSource> so
   return result;
 }
 
-Status write_rdf_export(rdf::QuadStore& store, datum::Budget& budget,
+Status write_rdf_export(const table::Image& image, rdf::QuadStore& store, datum::Budget& budget,
                         const RdfExportOptions& options, const ExportSink& sink) {
   rdf::StoredQuads& stored = store.stored();
   stored.require_row_order();
@@ -146,6 +142,7 @@ Status write_rdf_export(rdf::QuadStore& store, datum::Budget& budget,
           .with("remedy", "export TriG or N-Quads, or select one graph with <rdf_graph>"_refs);
     }
   }
+  if (!options.lossy) BRAID_TRY(rdf::check_lossless(*rdf_mapping_of(image), options.graph, budget));
   rdf::DocumentWriter writer(options.syntax);
   output::BufferedSink out(sink);
   BRAID_TRY(out.append(writer.begin()));
@@ -176,7 +173,7 @@ Status export_rdf(const Snapshot& snapshot, const RdfExportOptions& options,
   return engine::guarded([&]() -> Status {
     BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kExport));
     return engine::read_rdf(*core, {}, [&](rdf::QuadStore& store, datum::Budget& budget) {
-      return engine::write_rdf_export(store, budget, options, sink);
+      return engine::write_rdf_export(core->image(), store, budget, options, sink);
     });
   });
 }

@@ -2,13 +2,16 @@
 #include "formats/input/tabular/encoding.h"
 
 #include <algorithm>
-#include <cstdint>
-#include <cstring>
 #include <memory>
 #include <utility>
 
 #include <iconv.h>
+#include <simdjson.h>
+#include <unicode/ucnv.h>
 
+#include "base/util/ascii.h"
+#include "base/util/line_ends.h"
+#include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/lookahead.h"
 
@@ -17,15 +20,43 @@ namespace {
 
 constexpr std::size_t kEncodingBlockBytes = std::size_t{64} << 10U;
 
+template <class Reader, class... Arguments>
+load::ByteSource source_with(Arguments&&... arguments) {
+  return [self = std::make_shared<Reader>(std::forward<Arguments>(arguments)...)](
+             char* out, std::size_t size) { return self->read(out, size); };
+}
+
+/// Counts the lines of a text that arrives in pieces.
+class LineCounter {
+ public:
+  void add(std::string_view text) {
+    if (text.empty()) return;
+    line_ += count_chunk_lines(text.substr(follows_cr_ && text.starts_with('\n') ? 1 : 0));
+    follows_cr_ = text.ends_with('\r');
+  }
+  std::uint64_t line() const { return line_; }
+
+ private:
+  std::uint64_t line_ = 1;
+  bool follows_cr_ = false;
+};
+
+Error text_error(std::string message, const TextFile& file, std::uint64_t line,
+                 std::uint64_t byte) {
+  return Error(ErrorCode::parse_error, std::move(message))
+      .with("file", file.name)
+      .with("line", line)
+      .with("byte", byte)
+      .with("remedy", encoding_remedy(file));
+}
+
 class Transcoder {
  public:
-  Transcoder(iconv_t handle, load::ByteSource source, std::string encoding, std::string file,
-             std::uint64_t byte)
+  Transcoder(iconv_t handle, load::ByteSource source, std::string encoding, TextFile file)
       : handle_(handle, &iconv_close),
         in_(std::move(source)),
         encoding_(std::move(encoding)),
-        file_(std::move(file)),
-        byte_(byte) {}
+        file_(std::move(file)) {}
 
   Result<std::size_t> read(char* out, std::size_t size) {
     while (ready_.empty() && !is_done_) BRAID_TRY(convert());
@@ -49,117 +80,215 @@ class Transcoder {
     in_.drop(consumed);
     byte_ += consumed;
     ready_ = {out_.data(), out_.size() - to_left};
+    lines_.add(ready_);
     if (consumed > 0 || is_done_) return Unit{};
-    return Error(ErrorCode::parse_error, "the text is not valid " + encoding_)
-        .with("file", file_)
-        .with("byte", byte_)
-        .with("remedy", "give the file's encoding with <encoding>, or save it as UTF-8"_refs);
+    return text_error("the text is not valid " + encoding_, file_, lines_.line(), byte_);
   }
 
   std::unique_ptr<void, int (*)(iconv_t)> handle_;
   Lookahead in_;
   std::string encoding_;
-  std::string file_;
-  std::uint64_t byte_;
+  TextFile file_;
+  LineCounter lines_;
+  std::uint64_t byte_ = 0;
   std::string out_;
   std::string_view ready_;
   bool is_done_ = false;
 };
 
-Result<load::ByteSource> transcoded_from(std::uint64_t byte, load::ByteSource source,
-                                         const std::string& encoding, const std::string& file) {
-  // Python's names for two encodings.
-  const char* name = encoding == "latin-1" ? "latin1" : encoding.c_str();
-  if (encoding == "utf-8-sig") name = "UTF-8";
-  iconv_t handle = iconv_open("UTF-8", name);
-  if (reinterpret_cast<std::intptr_t>(handle) == -1) {
-    return Error(ErrorCode::bad_request, "unknown encoding '" + encoding + "'")
-        .with("file", file)
-        .with("remedy",
-              "give <encoding> a name that `iconv --list` prints, such as windows-1252"_refs);
-  }
-  const auto self = std::make_shared<Transcoder>(handle, std::move(source), encoding, file, byte);
-  return load::ByteSource([self](char* out, std::size_t size) { return self->read(out, size); });
-}
-
-std::size_t ascii_prefix_size(std::string_view text) {
-  std::size_t size = 0;
-  for (std::uint64_t word = 0; size + sizeof word <= text.size(); size += sizeof word) {
-    std::memcpy(&word, text.data() + size, sizeof word);
-    if ((word & 0x8080'8080'8080'8080) != 0) break;
-  }
-  while (size < text.size() && static_cast<unsigned char>(text[size]) < 0x80) ++size;
-  return size;
-}
-
-/// Windows-1252 is rarely valid UTF-8 by chance, so a few valid sequences outweigh damaged ones.
-bool resembles_utf8(std::string_view text) {
-  std::size_t valid = 0;
-  std::size_t invalid = 0;
-  while (!text.empty() && valid + invalid < 1'000) {
-    const std::size_t size =
-        static_cast<unsigned char>(text[0]) < 0x80 ? 1 : base::decode_utf8(text).size;
-    if (size == 0) ++invalid;
-    if (size > 1) ++valid;
-    text.remove_prefix(std::max<std::size_t>(size, 1));
-  }
-  return valid * 20 >= invalid;
-}
-
-class EncodingGuesser {
+/// A later copy of a file, and a file of rejected rows, may have been saved as UTF-8.
+class PlannedEncoding {
  public:
-  EncodingGuesser(load::ByteSource source, std::string file, load::Warnings& warnings)
-      : in_(std::move(source)), file_(std::move(file)), warnings_(warnings) {}
+  PlannedEncoding(load::ByteSource source, TextFile file)
+      : in_(std::move(source)), file_(std::move(file)) {}
 
   Result<std::size_t> read(char* out, std::size_t size) {
+    constexpr char kEscape = '\x1B';  // ISO 2022 has no byte beyond ASCII
     if (decided_) return decided_(out, size);
     if (in_.text().empty()) BRAID_TRY(in_.fill(kEncodingBlockBytes));
-    const std::size_t plain = ascii_prefix_size(in_.text().substr(0, size));
-    byte_ += plain;
-    if (plain > 0 || in_.text().empty()) return in_.read(out, plain);
+    const std::string_view next = in_.text().substr(0, size);
+    const auto* const end =
+        std::ranges::find_if(next, [](char c) { return !base::is_ascii_byte(c) || c == kEscape; });
+    if (end != next.begin() || next.empty())
+      return in_.read(out, static_cast<std::size_t>(end - next.begin()));
     BRAID_TRY(in_.fill(kEncodingBlockBytes));
-    const bool is_utf8 = in_.text().starts_with(kUtf8Bom) || resembles_utf8(in_.text());
+    const std::string_view text = in_.text();
+    const std::size_t cut_bytes = in_.ended() ? 0 : 3;
+    const bool is_utf8 = base::utf8_end(text) + cut_bytes >= text.size() &&
+                         !std::ranges::all_of(text, base::is_ascii_byte);
     decided_ = std::move(in_).into_source();
     if (!is_utf8) {
-      BRAID_ASSIGN(decided_, transcoded_from(byte_, decided_, "Windows-1252", file_));
-      warnings_.add({"encoding",
-                     "the file is not UTF-8 and was read as Windows-1252; give its encoding with "
-                     "<encoding>"_refs,
-                     file_});
+      BRAID_ASSIGN(decided_, transcoded(decided_, file_.planned, file_));
     }
     return decided_(out, size);
   }
 
  private:
   Lookahead in_;
-  std::string file_;
-  load::Warnings& warnings_;
-  std::uint64_t byte_ = 0;
+  TextFile file_;
   load::ByteSource decided_;
 };
 
+bool continues_character(char c) { return (static_cast<unsigned char>(c) & 0xC0U) == 0x80U; }
+
+class Utf8Check {
+ public:
+  Utf8Check(load::ByteSource source, TextFile file)
+      : source_(std::move(source)), file_(std::move(file)) {}
+
+  Result<std::size_t> read(char* out, std::size_t size) {
+    constexpr std::size_t kCharacterBytesMax = 4;
+    if (size == 0) return size;
+    BRAID_ASSIGN(const std::size_t got, source_(out, size));
+    std::string_view text(out, got);
+    while (!last_.empty() && last_.size() < kCharacterBytesMax && !text.empty() &&
+           continues_character(text.front())) {
+      last_ += text.front();
+      text.remove_prefix(1);
+    }
+    if (got > 0 && text.empty()) return got;
+    BRAID_TRY(check(std::exchange(last_, {})));
+    std::size_t end = text.size();
+    while (end > 0 && text.size() - end + 1 < kCharacterBytesMax &&
+           continues_character(text[end - 1]))
+      --end;
+    end = end > 0 && !base::is_ascii_byte(text[end - 1]) ? end - 1 : text.size();
+    BRAID_TRY(check(text.substr(0, end)));
+    last_ = text.substr(end);
+    return got;
+  }
+
+ private:
+  Status check(std::string_view text) {
+    if (byte_ == 0 && text.starts_with(kUtf8Bom)) is_marked_ = true;
+    if (lines_.line() == 1 && !file_.allows_nul) {
+      const std::size_t nul = text.substr(0, base::find_line_end(text)).find('\0');
+      if (nul != std::string_view::npos) {
+        return text_error("the first line has a NUL, so the file is not UTF-8 text", file_, 1,
+                          byte_ + nul);
+      }
+    }
+    if (!names_utf8(file_.stated) && !simdjson::validate_utf8(text.data(), text.size())) {
+      const std::size_t end = base::utf8_end(text);
+      lines_.add(text.substr(0, end));
+      // The mark overrides the option.
+      if (is_marked_) file_.has_option = false;
+      return text_error(is_marked_ ? "the text is not UTF-8, although the file is marked as such"
+                                   : "the text is not UTF-8",
+                        file_, lines_.line(), byte_ + end);
+    }
+    lines_.add(text);
+    byte_ += text.size();
+    return Unit{};
+  }
+
+  load::ByteSource source_;
+  TextFile file_;
+  LineCounter lines_;
+  std::uint64_t byte_ = 0;
+  bool is_marked_ = false;
+  /// The last character that was read, which the next bytes may complete. It is not checked yet.
+  std::string last_;
+};
+
+/// Empty unless the text begins with the byte order mark of UTF-8, UTF-16 or UTF-32.
+std::string marked_encoding(std::string_view head) {
+  UErrorCode status = U_ZERO_ERROR;
+  const char* const name = ucnv_detectUnicodeSignature(
+      head.data(), static_cast<std::int32_t>(head.size()), nullptr, &status);
+  const bool is_supported =
+      name != nullptr &&
+      base::is_one_of(name, {"utf-8", "utf-16le", "utf-16be", "utf-32le", "utf-32be"});
+  return is_supported ? name : "";
+}
+
+std::string declared_xml_encoding(std::string_view head) {
+  if (!head.starts_with("<?xml")) return {};
+  head = head.substr(0, head.find('>'));
+  const std::size_t quote = head.find_first_of("\"'", head.find("encoding"));
+  if (quote == std::string_view::npos) return {};
+  head.remove_prefix(quote + 1);
+  // A slash would begin an option of iconv.
+  const std::string_view name = head.substr(0, head.find_first_of("\"'/"));
+  const bool is_ascii = std::ranges::all_of(name, [](char c) { return c > ' ' && c <= 'z'; });
+  // A declaration that can be read as ASCII is not in UTF-16, whatever it says.
+  if (!is_ascii || names_utf8(name) ||
+      base::is_one_of(name, {"utf-16", "utf16", "ascii", "us-ascii"}))
+    return {};
+  return std::string(name);
+}
+
 }  // namespace
 
-std::string_view wide_encoding_of(std::string_view head) {
-  // Without a byte order mark, the zero bytes of ASCII characters show the encoding.
-  std::string zeros;
-  for (const char c : head.substr(0, 4)) zeros += c == '\0' ? '0' : 'x';
-  if (head.starts_with("\xFF\xFE")) return zeros == "xx00" ? "UTF-32LE" : "UTF-16LE";
-  if (head.starts_with("\xFE\xFF") || zeros == "0x0x") return "UTF-16BE";
-  if (zeros == "000x" || (zeros == "00xx" && head.substr(2, 2) == "\xFE\xFF")) return "UTF-32BE";
-  if (zeros == "x000") return "UTF-32LE";
-  return zeros == "x0x0" ? "UTF-16LE" : "";
+bool names_utf8(std::string_view encoding) {
+  return base::is_one_of(encoding, {"utf-8", "utf8", "utf_8", "utf-8-sig"});
+}
+
+std::string encoding_remedy(const TextFile& file) {
+  if (!file.has_option) return "convert the whole file to UTF-8";
+  return "give the file's encoding, as in <encoding windows-1252> or <encoding utf-16le>, or "
+         "convert it to UTF-8"_refs;
 }
 
 Result<load::ByteSource> transcoded(load::ByteSource source, const std::string& encoding,
-                                    const std::string& file) {
-  return transcoded_from(0, std::move(source), encoding, file);
+                                    const TextFile& file) {
+  std::string name = names_utf8(encoding) ? "utf-8" : base::lower_case(encoding);
+  // Python writes latin-1 and utf-16-le.
+  if (base::is_one_of(name, {"latin-1", "utf-16-le", "utf-16-be", "utf-32-le", "utf-32-be"}))
+    name.erase(name.rfind('-'), 1);
+  iconv_t handle = iconv_open("UTF-8", name.c_str());
+  if (reinterpret_cast<std::intptr_t>(handle) == -1) {
+    return Error(ErrorCode::bad_request, "unknown encoding '" + encoding + "'")
+        .with("file", file.name)
+        .with("remedy",
+              "give <encoding> a name that `iconv --list` prints, such as windows-1252"_refs);
+  }
+  return source_with<Transcoder>(handle, std::move(source), encoding, file);
 }
 
-load::ByteSource utf8_or_windows_1252(load::ByteSource source, std::string file,
-                                      load::Warnings& warnings) {
-  const auto self = std::make_shared<EncodingGuesser>(std::move(source), std::move(file), warnings);
-  return [self](char* out, std::size_t size) { return self->read(out, size); };
+Result<DecodedText> decoded(load::ByteSource source, const TextFile& file) {
+  constexpr std::size_t kHeadBytes = 256;
+  Lookahead in(std::move(source));
+  BRAID_TRY(in.fill(kHeadBytes));
+  const std::string_view head = in.text().substr(0, kHeadBytes);
+  std::string encoding = marked_encoding(head);
+  if (encoding.empty()) encoding = file.stated;
+  if (encoding.empty()) encoding = declared_xml_encoding(head);
+  const bool is_wide_plan = base::lower_case(file.planned).starts_with("utf");
+  if (encoding.empty() && is_wide_plan && head.find('\0') != std::string_view::npos)
+    encoding = file.planned;
+  source = std::move(in).into_source();
+  if (encoding.empty() && !file.planned.empty() && !is_wide_plan)
+    return DecodedText{source_with<PlannedEncoding>(std::move(source), file), true};
+  if (encoding.empty() || names_utf8(encoding)) return DecodedText{std::move(source)};
+  BRAID_ASSIGN(source, transcoded(std::move(source), encoding, file));
+  return DecodedText{std::move(source), true};
+}
+
+load::ByteSource checked_utf8(load::ByteSource source, TextFile file) {
+  return source_with<Utf8Check>(std::move(source), std::move(file));
+}
+
+Result<std::string> decoded_text(std::string_view bytes, const TextFile& file) {
+  BRAID_ASSIGN(DecodedText text, decoded(load::source_of(bytes), file));
+  Lookahead in(checked_utf8(std::move(text.bytes), file));
+  for (std::size_t size = bytes.size() + 1; !in.ended(); size *= 2) BRAID_TRY(in.fill(size));
+  return in.take(in.text().size());
+}
+
+std::uint64_t count_chunk_lines(std::string_view text) {
+  constexpr std::size_t kBlockBytes = 128;
+  std::uint64_t lines = 0;
+  for (; text.size() > kBlockBytes; text.remove_prefix(kBlockBytes)) {
+    const char* const block = text.data();
+    std::uint8_t count = 0;
+    for (std::size_t i = 0; i < kBlockBytes; ++i) {
+      const int is_lone_cr = int{block[i] == '\r'} & int{block[i + 1] != '\n'};
+      count = static_cast<std::uint8_t>(count + (int{block[i] == '\n'} | is_lone_cr));
+    }
+    lines += count;
+  }
+  return lines + base::count_line_ends(text);
 }
 
 }  // namespace braid::tabular

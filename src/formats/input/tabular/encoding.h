@@ -1,30 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
-// Detects the encoding of a text, and converts it to UTF-8 while it is read.
+// Turns the bytes of a file into UTF-8 while it is read. No encoding is guessed.
 // Layer: input.
 // Threads: one at a time for a source.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
 #include "formats/input/jsonl_reader.h"
-#include "formats/input/warnings.h"
 
 namespace braid::tabular {
 
 inline constexpr std::string_view kUtf8Bom = "\xEF\xBB\xBF";
 
-/// The form of UTF-16 or UTF-32 that the first four bytes show; empty if they show none.
-std::string_view wide_encoding_of(std::string_view head);
+struct TextFile {
+  std::string name;
+  /// The encoding that an option states, and the one in the plan. Either may be empty.
+  std::string stated = {};
+  std::string planned = {};
+  /// Whether the caller has an option for the encoding, which an error can then name.
+  bool has_option = false;
+  /// Whether the format allows a NUL in the first line.
+  bool allows_nul = false;
+};
 
-/// Errors: `bad_request` for an unknown encoding. The source fails with `parse_error` {file, byte}
-/// at bytes that are not valid in the encoding.
+struct DecodedText {
+  load::ByteSource bytes;
+  /// The bytes may differ from those of the file.
+  bool is_converted = false;
+};
+
+/// Converts from the first of these encodings: that of a byte order mark, the stated one, that of
+/// an XML declaration, and the planned one if the text is not UTF-8. Other bytes pass unchecked.
+/// Errors: `bad_request` for an unknown encoding. The source fails with `parse_error` {file, line,
+/// byte} at bytes that are not valid in the encoding.
+Result<DecodedText> decoded(load::ByteSource source, const TextFile& file);
+
+/// The source fails with `parse_error` {file, line, byte} at a NUL in the first line, which shows
+/// UTF-16 without a mark, and at bytes that are not UTF-8. If the stated encoding is UTF-8, those
+/// bytes pass: they are then a fault of their row, which the reader reports.
+load::ByteSource checked_utf8(load::ByteSource source, TextFile file);
+
+/// Applies decoded() and checked_utf8() to a whole file.
+Result<std::string> decoded_text(std::string_view bytes, const TextFile& file);
+
+/// Converts from this encoding, whatever the bytes begin with. It fails as decoded() does.
 Result<load::ByteSource> transcoded(load::ByteSource source, const std::string& encoding,
-                                    const std::string& file);
+                                    const TextFile& file);
 
-/// Decides at the first bytes that are not ASCII, and warns if it chooses Windows-1252. Otherwise
-/// the bytes pass unchecked. `warnings` outlives the source.
-load::ByteSource utf8_or_windows_1252(load::ByteSource source, std::string file,
-                                      load::Warnings& warnings);
+bool names_utf8(std::string_view encoding);
+/// The remedy for a file that is not UTF-8.
+std::string encoding_remedy(const TextFile& file);
+
+/// base::count_line_ends() in a form that is vectorised, which is faster for short lines.
+std::uint64_t count_chunk_lines(std::string_view text);
 
 }  // namespace braid::tabular

@@ -62,12 +62,12 @@ Result<bool> is_sqlite_file(Lookahead& head) {
   return head.text().starts_with(sqlite::kMagic);
 }
 
-bool has_binary_byte(std::string_view text) {
-  return std::any_of(text.begin(), text.end(), [](char c) {
-    const auto byte = static_cast<unsigned char>(c);
-    return byte < '\t' || (byte > '\r' && byte < 0x1A);
-  });
+bool is_binary_byte(char c) {
+  const auto byte = static_cast<unsigned char>(c);
+  return byte < '\t' || (byte > '\r' && byte < 0x1A);
 }
+
+bool has_binary_byte(std::string_view text) { return std::ranges::any_of(text, is_binary_byte); }
 
 InputFormat format_by_magic(std::string_view head) {
   if (head.starts_with("\xFF\xFF\xFF\xFF")) return InputFormat::kArrow;
@@ -119,6 +119,10 @@ Result<std::string> first_marks(Lookahead& head) {
   }
 }
 
+TextFile text_file_of(const Input& input) {
+  return {input.name, input.options.csv.encoding, input.planned.csv.encoding, input.has_options};
+}
+
 Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
   constexpr std::size_t kExaminedBytes = 4'096;
   constexpr std::size_t kGraphHeadBytes = 65'536;
@@ -144,12 +148,15 @@ Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
   if (has_binary_byte(text.substr(0, text.find_first_of("\r\n", 1))) ||
       text.starts_with("\x89PNG")) {
     if (is_named_database) return named;
+    const auto* const byte = std::ranges::find_if(text, is_binary_byte);
     return Error(ErrorCode::parse_error,
-                 "cannot load this file: it is binary, but not Parquet, Arrow, SQLite or xlsx")
+                 "cannot load this file: it is binary, but not UTF-8 text, Parquet, Arrow, SQLite "
+                 "or xlsx")
         .with("file", input.name)
-        .with(
-            "remedy",
-            "extract an archive such as tar first; for text, pass <encoding> or <delimiter>"_refs);
+        .with("line", std::uint64_t{1})
+        .with("byte", static_cast<std::uint64_t>(byte == text.end() ? 0 : byte - text.begin()))
+        .with("remedy", "extract an archive such as tar first; for text, " +
+                            encoding_remedy(text_file_of(input)));
   }
   if (marks[0] != '{' && marks[0] != '[' && csv::find_edge_list(text, input))
     return InputFormat::kCsv;
@@ -172,7 +179,7 @@ Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
 }
 
 /// Returns the format. The bytes of a text format are then converted to UTF-8.
-Result<InputFormat> detect_and_decode(Input& input, load::Warnings& warnings) {
+Result<InputFormat> detect_and_decode(Input& input) {
   Lookahead head(std::move(input.bytes));
   BRAID_TRY(head.fill(kMagicBytes));
   BRAID_ASSIGN(const bool is_sqlite, is_sqlite_file(head));
@@ -181,26 +188,17 @@ Result<InputFormat> detect_and_decode(Input& input, load::Warnings& warnings) {
     format = is_sqlite ? InputFormat::kSqlite : format_by_magic(head.text());
   if (format == InputFormat::kDetect && !head.text().starts_with('<'))
     BRAID_TRY(refuse_foreign_format(head.text(), input.name));
-  std::string encoding(wide_encoding_of(head.text()));
-  if (encoding.empty())
-    encoding = head.text().starts_with(kUtf8Bom) ? "UTF-8" : input.options.csv.encoding;
-  if (!is_binary_format(format) && !base::is_one_of(encoding, {"", "utf-8", "utf8"})) {
-    BRAID_ASSIGN(load::ByteSource text,
-                 transcoded(std::move(head).into_source(), encoding, input.name));
-    head = Lookahead(std::move(text));
-    input.path.clear();
-  } else if (!is_binary_format(format) && encoding.empty() && !input.planned.csv.encoding.empty()) {
-    encoding = input.planned.csv.encoding;
-    head = Lookahead(utf8_or_planned(std::move(head).into_source(), encoding, input.name));
-    input.path.clear();
+  if (!is_binary_format(format)) {
+    BRAID_ASSIGN(DecodedText text, decoded(std::move(head).into_source(), text_file_of(input)));
+    head = Lookahead(std::move(text.bytes));
+    if (text.is_converted) input.path.clear();
   }
   if (format == InputFormat::kDetect) {
     BRAID_ASSIGN(format, format_of_text(head, input));
   }
   input.bytes = std::move(head).into_source();
-  if (is_graph_format(format) && !encoding.empty()) input.options.csv.encoding = "UTF-8";
-  if (format == InputFormat::kCsv && encoding.empty())
-    input.bytes = utf8_or_windows_1252(std::move(input.bytes), input.name, warnings);
+  if (!is_binary_format(format))
+    input.bytes = checked_utf8(std::move(input.bytes), text_file_of(input));
   return format;
 }
 
@@ -287,6 +285,7 @@ Result<Input> input_of(LoadSource source) {
   if (!compression) compression = load::compression_of(source.name);
   Input input{.name = std::move(source.name), .bytes = std::move(head).into_source()};
   if (source.options) input.options = *source.options;
+  input.has_options = static_cast<bool>(source.options);
   if (compression) {
     input.bytes = load::decompressed(*compression, input.name, std::move(input.bytes));
   } else {
@@ -295,9 +294,9 @@ Result<Input> input_of(LoadSource source) {
   return input;
 }
 
-Status decode_text(Input& input, load::Warnings& warnings) {
+Status decode_text(Input& input) {
   input.options.csv.skip_lines = 0;  // so that neither the name nor the delimiter is examined
-  BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, warnings));
+  BRAID_ASSIGN(const InputFormat format, detect_and_decode(input));
   if (!is_binary_format(format) && !is_graph_format(format)) return Unit{};
   return Error(ErrorCode::parse_error,
                "the file is Parquet, Arrow, SQLite, XML or a zip archive, not plain text")
@@ -334,7 +333,7 @@ Status InputOpener::read_node_hashes(const LoadSource& file, const Input& curren
   BRAID_ASSIGN(Input input, reopen(file, current));
   input.node_hashes = &entry->second;
   input.is_inferred_with_others = current.is_inferred_with_others;
-  BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, ignored));
+  BRAID_ASSIGN(const InputFormat format, detect_and_decode(input));
   if (format == InputFormat::kJson) {
     BRAID_TRY(open_json(std::move(input), &ignored));
   } else if (is_graph_format(format)) {
@@ -391,13 +390,13 @@ Status InputOpener::read_later_header(const Input& input) {
   header.known_columns = input.known_columns;
   header.planned = input.planned;
   load::Warnings ignored;  // they recur when the file is loaded
-  BRAID_ASSIGN(const InputFormat format, detect_and_decode(header, ignored));
+  BRAID_ASSIGN(const InputFormat format, detect_and_decode(header));
   if (format == InputFormat::kCsv) BRAID_TRY(csv::open_csv(std::move(header), series_, ignored));
   return Unit{};
 }
 
 Result<OpenedInput> InputOpener::open_reader(Input input, load::Warnings& warnings) {
-  BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, warnings));
+  BRAID_ASSIGN(const InputFormat format, detect_and_decode(input));
   const std::vector<Partition> partitions = partitions_of(input.name);
   const bool is_set = format == InputFormat::kSqlite || format == InputFormat::kXlsx;
   if (format != InputFormat::kCsv && !is_set) adopt_planned(format, input);
@@ -446,11 +445,17 @@ Status InputOpener::for_each_table(Input input, load::Warnings& warnings,
   const InputOptions options = input.options;
   const ExportedTables::Settings settings{input.is_schemaless, input.memory_bytes,
                                           options.foreign_key, input.has_apostrophes};
+  const InputPlan* const plans = input.plans;
   const auto spellings = input.planned.spellings;
   const auto deliver = [&](InputTable each) {
     each.table = with_amount_spelling(exported_.read(std::move(each.table), each.name, settings),
                                       options.values, spellings);
     if (each.table != nullptr) each.table = with_row_ids(std::move(each.table), each.name, options);
+    if (each.table != nullptr) {
+      each.table = option_use_.watch(std::move(each.table), each.name, options, plans);
+    } else {
+      each.records = option_use_.watch(std::move(each.records), each.name, options);
+    }
     return visit(each);
   };
   auto opened = open_reader(std::move(input), warnings);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Detects the compression, format and encoding of an input, and opens its reader.
+// Detects the compression and format of an input, decodes its text, and opens its reader.
 // Layer: input.
 // Threads: one at a time.
 #pragma once
@@ -19,6 +19,7 @@
 #include "formats/input/jsonl_reader.h"
 #include "formats/input/tabular/csv/series.h"
 #include "formats/input/tabular/exported_tables.h"
+#include "formats/input/tabular/option_use.h"
 #include "formats/input/tabular/table_set.h"
 #include "formats/input/tabular/table_source.h"
 #include "formats/input/warnings.h"
@@ -92,12 +93,14 @@ struct Input {
   bool is_inferred_with_others = false;
   /// The input is an export for a spreadsheet. choose_reading() sets it.
   bool has_apostrophes = false;
+  /// The source came with options, so the remedy of an error can name one.
+  bool has_options = false;
 };
 
 /// Reads the first bytes, to recognise compression whatever the name.
 Result<Input> input_of(LoadSource source);
-/// Converts an input that must be text to UTF-8. `warnings` outlives it. Errors: `parse_error`.
-Status decode_text(Input& input, load::Warnings& warnings);
+/// Converts an input that must be text to UTF-8. Errors: `parse_error`.
+Status decode_text(Input& input);
 
 /// One of the three is set.
 struct OpenedInput {
@@ -133,6 +136,8 @@ class InputOpener {
   /// Opens an input that must have one table, so OpenedInput::tables is null. `warnings` outlives
   /// the result, and may grow while it is read.
   Result<OpenedInput> open(Input input, load::Warnings& warnings);
+  /// Call it after for_each_table() has read all inputs. It fails if an option had no effect.
+  Status check_options() const { return option_use_.check(); }
 
  private:
   Result<OpenedInput> open_reader(Input input, load::Warnings& warnings);
@@ -148,6 +153,7 @@ class InputOpener {
   std::vector<LoadSource> files_;
   std::vector<csv::Series> series_;
   ExportedTables exported_;
+  OptionUse option_use_;
   /// Input::node_hashes, by the name of the input.
   std::map<std::string, std::vector<std::size_t>> node_hashes_;
 };

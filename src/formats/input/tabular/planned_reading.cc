@@ -6,49 +6,12 @@
 #include <utility>
 
 #include "base/util/ascii.h"
-#include "base/util/utf8.h"
-#include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/input_file.h"
-#include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/value_rows.h"
 
 namespace braid::tabular {
 namespace {
-
-class PlannedEncoding {
- public:
-  PlannedEncoding(load::ByteSource source, std::string encoding, std::string file)
-      : in_(std::move(source)), encoding_(std::move(encoding)), file_(std::move(file)) {}
-
-  Result<std::size_t> read(char* out, std::size_t size) {
-    constexpr std::size_t kBlockBytes = std::size_t{64} << 10U;
-    constexpr char kEscape = '\x1B';  // ISO 2022 has no byte beyond ASCII
-    if (decided_) return decided_(out, size);
-    if (in_.text().empty()) BRAID_TRY(in_.fill(kBlockBytes));
-    const std::string_view next = in_.text().substr(0, size);
-    const auto* const end =
-        std::ranges::find_if(next, [](char c) { return !base::is_ascii_byte(c) || c == kEscape; });
-    if (end != next.begin() || next.empty())
-      return in_.read(out, static_cast<std::size_t>(end - next.begin()));
-    BRAID_TRY(in_.fill(kBlockBytes));
-    const std::string_view text = in_.text();
-    const std::size_t cut_bytes = in_.ended() ? 0 : 3;
-    const bool is_utf8 = base::utf8_end(text) + cut_bytes >= text.size() &&
-                         !std::ranges::all_of(text, base::is_ascii_byte);
-    decided_ = std::move(in_).into_source();
-    if (!is_utf8) {
-      BRAID_ASSIGN(decided_, transcoded(decided_, encoding_, file_));
-    }
-    return decided_(out, size);
-  }
-
- private:
-  Lookahead in_;
-  std::string encoding_;
-  std::string file_;
-  load::ByteSource decided_;
-};
 
 class PlannedSet final : public TableSet {
  public:
@@ -136,12 +99,6 @@ class PlannedSet final : public TableSet {
 };
 
 }  // namespace
-
-load::ByteSource utf8_or_planned(load::ByteSource source, std::string encoding, std::string file) {
-  const auto self =
-      std::make_shared<PlannedEncoding>(std::move(source), std::move(encoding), std::move(file));
-  return [self](char* out, std::size_t size) { return self->read(out, size); };
-}
 
 Result<std::unique_ptr<TableSet>> open_planned_set(env::Env& env, Input input,
                                                    load::Warnings& warnings, SetOpener open) {

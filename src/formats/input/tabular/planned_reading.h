@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Applies the plan to the parts of reading that precede the rows: the encoding of a text, and the
-// tables of a file that has several.
+// Applies the plan to a file that has several tables.
 // Layer: input.
 // Threads: one at a time.
 #pragma once
@@ -13,9 +12,6 @@
 #include "formats/input/tabular/open_input.h"
 
 namespace braid::tabular {
-
-/// Converts the text from this encoding, unless its first bytes beyond ASCII are UTF-8.
-load::ByteSource utf8_or_planned(load::ByteSource source, std::string encoding, std::string file);
 
 using SetOpener = std::function<Result<std::unique_ptr<TableSet>>(Input)>;
 /// Opens a workbook or a database, and each of its tables as the plan of that table says.

@@ -2,12 +2,14 @@
 #include "formats/input/tabular/row_mapper.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/util/ascii.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/lookahead.h"
@@ -77,6 +79,13 @@ TableOrigin origin_of_table(const Columns& columns, const std::string& file,
   return origin;
 }
 
+bool has_graph_suffix(const std::string& file) {
+  const std::string name = base::lower_case(file.substr(file.rfind('/') + 1));
+  return std::ranges::any_of(
+      std::array{".graphml", ".gexf", ".gml", ".mtx"},
+      [&](const char* suffix) { return name.find(suffix) != std::string::npos; });
+}
+
 /// The names in the first row, if it begins like the header of a CSV export.
 Result<Columns> peek_exported_header(Lookahead& head) {
   constexpr std::size_t kHeaderBytesMax = std::size_t{1} << 20U;
@@ -116,7 +125,17 @@ Status choose_reading(Input& input, const InputPlan& plan) {
   const TableOrigin origin = origin_of_table(columns, input.name, input.options, plan);
   input.has_apostrophes = origin != TableOrigin::kSource && head.text().starts_with(kUtf8Bom);
   input.bytes = std::move(head).into_source();
-  if (origin != TableOrigin::kExport) plan.add_reading(input);
+  if (origin == TableOrigin::kExport) {
+    // Every row of an export is data, and its quotes enclose values.
+    if (!input.options.csv.has_quotes) input.options.csv.has_quotes = true;
+    if (input.options.total_row == RowChoice::kDetect) input.options.total_row = RowChoice::kKeep;
+  } else if (!plan.add_reading(input) && has_graph_suffix(input.name)) {
+    // A graph file is read before its tables exist, so it follows the plan of its nodes.
+    Input nodes{.name = input.name + "/nodes", .bytes = {}, .options = input.options};
+    plan.add_reading(nodes);
+    input.planned.csv.encoding = nodes.planned.csv.encoding;
+    input.options.skip_hyperedges = nodes.options.skip_hyperedges;
+  }
   return Unit{};
 }
 

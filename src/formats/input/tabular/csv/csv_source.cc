@@ -19,6 +19,7 @@
 #include "formats/input/tabular/csv/quoting.h"
 #include "formats/input/tabular/csv/spelling.h"
 #include "formats/input/tabular/csv/splitter.h"
+#include "formats/input/tabular/csv/total_row.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/hints.h"
@@ -45,9 +46,10 @@ struct CsvFile {
   bool skips_repeated_headers = false;
   bool keeps_spaces = false;
   std::optional<EdgeList> edge_list;
-  /// TSV whose first rows have no quoted field. A misplaced quote is text, and quotes that may hide
-  /// rows are a fault.
+  /// TSV whose first rows have no quoted field. A misplaced quote is text.
   bool doubts_quotes = false;
+  /// Nothing shows that quotes enclose several lines on purpose.
+  bool refuses_hidden_rows = false;
 
   bool has_attributes() const { return edge_list && edge_list->has_attributes; }
   bool hides_rows(const SplitRow& row, const std::vector<Cell>& cells) const {
@@ -144,9 +146,8 @@ class CsvChunk final : public Chunk {
 
   std::optional<Error> find_fault(const std::vector<Cell>& cells) const {
     if (!simdjson::validate_utf8(split_.text.data(), split_.text.size()))
-      return fault("the row is not UTF-8",
-                   "save the whole file as UTF-8, or give its encoding with <encoding>"_refs);
-    if ((file_.doubts_quotes || split_.misquoted != 0 || !file_.fits(split_)) &&
+      return fault("the row is not UTF-8", "correct the row, or give another <encoding>"_refs);
+    if ((file_.refuses_hidden_rows || split_.misquoted != 0 || !file_.fits(split_)) &&
         file_.hides_rows(split_, cells))
       return fault(hidden_rows_message(split_), kQuotesRemedy);
     if (split_.misquoted != 0 && !file_.doubts_quotes) {
@@ -178,40 +179,12 @@ class CsvChunk final : public Chunk {
   bool is_utf8_ = false;
 };
 
-/// base::count_line_ends() in a form that is vectorised, which is faster for short rows.
-std::uint64_t count_chunk_lines(std::string_view text) {
-  constexpr std::size_t kBlockBytes = 128;
-  std::uint64_t lines = 0;
-  for (; text.size() > kBlockBytes; text.remove_prefix(kBlockBytes)) {
-    const char* const block = text.data();
-    std::uint8_t count = 0;
-    for (std::size_t i = 0; i < kBlockBytes; ++i) {
-      const int is_lone_cr = int{block[i] == '\r'} & int{block[i + 1] != '\n'};
-      count = static_cast<std::uint8_t>(count + (int{block[i] == '\n'} | is_lone_cr));
-    }
-    lines += count;
-  }
-  return lines + base::count_line_ends(text);
-}
-
 bool has_line_with(std::string_view text, char mark) {
   for (std::size_t at = text.find(mark); at != std::string_view::npos;
        at = text.find(mark, at + 1)) {
     if (at == 0 || base::is_line_end(text[at - 1])) return true;
   }
   return false;
-}
-
-bool is_total_label(std::string_view text) {
-  return text.size() < 32 &&
-         is_one_of(match_key(text),
-                   {"total",      "totals",       "grandtotal",  "subtotal",       "sum",
-                    "summe",      "gesamt",       "gesamtsumme", "gesamtergebnis", "insgesamt",
-                    "somme",      "totalgeneral", "totaux",      "totale",         "totales",
-                    "totalgeral", "totaal",       "eindtotaal",  "totalt",         "suma",
-                    "soma",       "somma",        "summa",       "razem",          "celkem",
-                    "toplam",     "yhteensa",     "итого",       "всего",          "合計",
-                    "合计",       "总计",         "総計"});
 }
 
 bool can_delimit(char c) {
@@ -263,6 +236,7 @@ class CsvSource final : public TableSource {
                             layout.header, rows.empty()});
     }
     skip(layout.data_offset);
+    if (file_.edge_list || !total_.emplace(input_, layout, warnings_).is_possible()) total_.reset();
     if (!layout.names.empty() || sample.is_whole) return Unit{};
     return Error(ErrorCode::parse_error, "the file begins with too many empty rows")
         .with("file", input_.name)
@@ -279,14 +253,17 @@ class CsvSource final : public TableSource {
   char delimiter() const override { return file_.layout.dialect.delimiter; }
 
   Result<std::unique_ptr<Chunk>> next() override {
-    BRAID_ASSIGN(const std::size_t size, find_cut());
+    BRAID_ASSIGN(std::size_t size, find_cut());
+    if (total_) {
+      BRAID_ASSIGN(size, total_->extend_last_chunk(in_, size));
+    }
     if (file_.columns.empty() || (size == 0 && !is_first_)) return std::unique_ptr<Chunk>();
     is_first_ = false;
     BRAID_TRY(check_elements(in_.text().substr(0, size)));
     std::string text = in_.take(size);
     warn_of_skipped_rows(text);
     if (std::exchange(has_odd_quotes_, false)) warn_of_quotes(text);
-    if (in_.ended() && in_.text().empty()) warn_of_totals(text);
+    if (total_) total_->examine(text, line_, in_.ended() && in_.text().empty());
     const std::uint64_t line = std::exchange(line_, line_ + count_chunk_lines(text));
     return std::unique_ptr<Chunk>(std::make_unique<CsvChunk>(file_, std::move(text), line,
                                                              std::exchange(byte_, byte_ + size)));
@@ -446,9 +423,9 @@ class CsvSource final : public TableSource {
                                           layout.dialect, layout.names.size());
     const bool may_lack_quotes =
         !input_.options.csv.has_quotes.has_value() && layout.header.find('"') == std::string::npos;
-    has_long_texts_ = use.has_long_texts;
     file_.doubts_quotes = may_lack_quotes && layout.dialect.delimiter == '\t' &&
                           use.quoting == Quoting::kDoubled && !use.has_quoted_fields;
+    file_.refuses_hidden_rows = !input_.options.csv.has_quotes.has_value() && !use.has_long_texts;
     if (use.quoting == layout.dialect.quoting ||
         (use.quoting == Quoting::kNone && !may_lack_quotes)) {
       warnings_ = std::move(found);
@@ -485,22 +462,6 @@ class CsvSource final : public TableSource {
     }
   }
 
-  /// The last row of a spreadsheet is often a sum. It is loaded, because it may be data.
-  void warn_of_totals(std::string_view text) {
-    const std::size_t begin = text.find_last_of("\r\n", text.find_last_not_of("\r\n \t,;|")) + 1;
-    Splitter splitter(text.substr(begin), file_.layout.dialect);
-    SplitRow row;
-    std::vector<Cell> cells;
-    if (!splitter.next(row, cells) || row.filled < 2) return;
-    const auto label = std::find_if(cells.begin(), cells.end(),
-                                    [](const Cell& cell) { return !cell.text.empty(); });
-    if (label == cells.end() || !is_total_label(label->text)) return;
-    warnings_.add({"total_row",
-                   "the last row, '" + row_excerpt(row.text) +
-                       "', was read as data; remove it if it is a total",
-                   file_.name, line_ + count_chunk_lines(text.substr(0, begin))});
-  }
-
   /// Chunks run in parallel and cannot warn, so the source splits those that may skip a row.
   void warn_of_skipped_rows(std::string_view text) {
     const std::string& names = file_.layout.header;
@@ -527,10 +488,9 @@ class CsvSource final : public TableSource {
   }
 
   void warn_of_quotes(std::string_view text) {
-    if (input_.options.csv.has_quotes.has_value()) return;
-    const bool seeks_hidden_rows = !has_long_texts_ && !warnings_.has("quoted_rows", "");
-    if (!seeks_hidden_rows &&
-        (warnings_.has("backslash_quotes", "") || text.find("\\\"") == std::string_view::npos))
+    const bool seeks_backslashes =
+        !warnings_.has("backslash_quotes", "") && text.find("\\\"") != std::string_view::npos;
+    if (input_.options.csv.has_quotes.has_value() || !(seeks_backslashes || file_.doubts_quotes))
       return;
     Splitter splitter(text, file_.layout.dialect);
     std::vector<Cell> cells;
@@ -540,11 +500,8 @@ class CsvSource final : public TableSource {
       };
       if (row.has_backslash_escapes)
         warn("backslash_quotes", R"(inside quotes, \" was read as a quote and \\ as a backslash)");
-      if (file_.doubts_quotes) {
-        if (row.misquoted != 0) warn("quotes", "a quote that encloses no field was read as text");
-      } else if (seeks_hidden_rows && file_.hides_rows(row, cells)) {
-        warn("quoted_rows", hidden_rows_message(row));
-      }
+      if (file_.doubts_quotes && row.misquoted != 0)
+        warn("quotes", "a quote that encloses no field was read as text");
     }
   }
 
@@ -559,7 +516,8 @@ class CsvSource final : public TableSource {
   bool is_first_ = true;
   /// Of the next chunk.
   bool has_odd_quotes_ = false;
-  bool has_long_texts_ = false;
+  /// Set while the file may end with a row of totals.
+  std::optional<TotalRow> total_;
 };
 
 }  // namespace

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/util/line_ends.h"
-#include "base/util/utf8.h"
 #include "formats/input/tabular/csv/layout.h"
 #include "formats/input/tabular/csv/quoting.h"
 #include "formats/input/tabular/encoding.h"
@@ -104,13 +103,15 @@ void PlainRows::accept_backslash_quotes() {
   cells_ = std::move(cells);
 }
 
-bool PlainRows::may_hide_rows(std::size_t width) const {
-  if (!row_.spans_lines) return false;
+bool PlainRows::may_hide_rows(std::size_t width) {
+  if (!row_.spans_lines || has_long_texts_) return false;
   if (width == 0) {
     const std::string_view first = row_.text.substr(0, base::find_line_end(row_.text));
     width = static_cast<std::size_t>(std::ranges::count(first, *delimiter_)) + 1;
   }
-  return csv::may_hide_rows(row_, cells_, *delimiter_, width);
+  if (!csv::may_hide_rows(row_, cells_, *delimiter_, width)) return false;
+  has_long_texts_ = detect_quote_use(chunk_, true, {*delimiter_}, width).has_long_texts;
+  return !has_long_texts_;
 }
 
 Result<bool> PlainRows::next(std::size_t width) {
@@ -133,8 +134,6 @@ Result<bool> PlainRows::next(std::size_t width) {
     }
     BRAID_TRY(read_chunk());
   }
-  if (base::utf8_end(row_.text) != row_.text.size())
-    return fault("the row is not UTF-8", "save the whole file as UTF-8");
   if (row_.misquoted != 0) {
     return fault(
         "field " + std::to_string(row_.misquoted) + " has a quote that is misplaced or not closed",

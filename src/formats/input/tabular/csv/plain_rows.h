@@ -34,7 +34,9 @@ class PlainRows {
   const SplitRow& row() const { return row_; }
   std::uint64_t line() const { return chunk_line_ + row_.lines; }
   /// Whether two stray quotes may have joined rows of `width` fields; 0 if that is not known.
-  bool may_hide_rows(std::size_t width) const;
+  bool may_hide_rows(std::size_t width);
+  /// A `parse_error` at the last row.
+  Error fault(std::string message, std::string remedy) const;
 
  private:
   Status skip_preamble();
@@ -46,7 +48,6 @@ class PlainRows {
   /// Returns false if the row may continue in the next chunk.
   bool try_backslash_dialect();
   void accept_backslash_quotes();
-  Error fault(std::string message, std::string remedy) const;
 
   const std::string name_;
   Lookahead in_;
@@ -59,6 +60,8 @@ class PlainRows {
   /// Where the next row starts, if the splitter has misread the last one.
   std::optional<std::size_t> resumed_;
   std::size_t width_ = 0;
+  /// As in QuoteUse.
+  bool has_long_texts_ = false;
   std::optional<Splitter> splitter_;
   std::string requoted_;
   std::optional<Splitter> requoted_splitter_;

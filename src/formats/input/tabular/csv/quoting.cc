@@ -63,6 +63,8 @@ QuoteTrial try_quoting(std::string_view rows, bool is_whole, Dialect dialect, st
 
 bool may_hide_rows(const SplitRow& row, const std::vector<Cell>& cells, char delimiter,
                    std::size_t width) {
+  // Excel and Python end rows with CRLF, and the lines of a value with LF.
+  if (row.has_other_line_ends) return false;
   for (std::size_t i = 0; row.spans_lines && i < cells.size(); ++i) {
     if (resembles_rows(cells[i].text, i, cells.size() - 1 - i, delimiter, width)) return true;
   }

@@ -102,6 +102,19 @@ bool begins_with_quotation(std::string_view field) {
          std::count(field.begin(), field.end(), '"') % 2 == 0;
 }
 
+std::string_view line_end_at(std::string_view text, std::size_t at) {
+  return text.substr(at, base::ends_line(text, at) ? 1 : 2);
+}
+
+bool has_other_line_ends(std::string_view text, const SplitRow& row) {
+  std::size_t outer = row.offset + row.text.size();
+  if (outer == text.size()) {  // the last row may lack its end
+    if (row.offset == 0) return false;
+    outer = row.offset - (text.substr(0, row.offset).ends_with("\r\n") ? 2 : 1);
+  }
+  return line_end_at(text, base::find_line_end(text, row.offset)) != line_end_at(text, outer);
+}
+
 }  // namespace
 
 std::optional<std::size_t> find_row_end(std::string_view text, std::size_t from, Dialect dialect,
@@ -176,6 +189,7 @@ void Splitter::read_row(SplitRow& row, std::vector<Cell>& cells) {
   }
   if (cells.size() > row.fields) cells.resize(row.fields);
   row.text = text_.substr(row.offset, at_ - row.offset);
+  if (row.spans_lines) row.has_other_line_ends = has_other_line_ends(text_, row);
   if (at_ < text_.size()) at_ += base::ends_line(text_, at_) ? 1U : 2U;
   ++lines_;
 }

@@ -55,6 +55,8 @@ struct SplitRow {
   bool is_unclosed = false;
   bool spans_lines = false;
   bool has_backslash_escapes = false;
+  /// Of a row that spans lines: its first line ends otherwise than the rows of the text do.
+  bool has_other_line_ends = false;
 };
 
 class Splitter {

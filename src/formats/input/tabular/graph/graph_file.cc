@@ -8,8 +8,6 @@
 #include "base/util/ascii.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/graph/readers.h"
-#include "formats/input/tabular/lookahead.h"
-#include "formats/input/tabular/mapping/names.h"
 
 namespace braid::tabular {
 namespace graph {
@@ -56,31 +54,6 @@ bool begins_as_gml(std::string_view text) {
   }
 }
 
-std::string declared_xml_encoding(std::string_view head) {
-  if (!head.starts_with("<?xml")) return {};
-  head = head.substr(0, head.find('>'));
-  head.remove_prefix(std::min(head.find("encoding"), head.size()));
-  cut_before(head, "\"'");
-  if (head.empty()) return {};
-  head.remove_prefix(1);
-  // A slash would begin an option of iconv.
-  const std::string_view name = cut_before(head, "\"'/");
-  const bool is_ascii = std::ranges::all_of(name, [](char c) { return c > ' ' && c <= 'z'; });
-  return is_ascii ? std::string(name) : std::string();
-}
-
-Result<load::ByteSource> text_of_graph_file(Input& input, load::Warnings& warnings) {
-  constexpr std::size_t kDeclarationBytesMax = 256;
-  if (!input.options.csv.encoding.empty()) return std::move(input.bytes);
-  Lookahead head(std::move(input.bytes));
-  BRAID_TRY(head.fill(kDeclarationBytesMax));
-  const std::string encoding = declared_xml_encoding(head.text().substr(0, kDeclarationBytesMax));
-  // A declaration that can be read as ASCII is not in UTF-16, whatever it says.
-  if (is_one_of(match_key(encoding), {"", "utf8", "utf16", "ascii", "usascii"}))
-    return utf8_or_windows_1252(std::move(head).into_source(), input.name, warnings);
-  return transcoded(std::move(head).into_source(), encoding, input.name);
-}
-
 }  // namespace
 }  // namespace graph
 
@@ -102,7 +75,7 @@ InputFormat graph_format_of(std::string_view head) {
 
 Result<std::unique_ptr<TableSet>> open_graph_file(Input input, InputFormat format,
                                                   load::Warnings& warnings) {
-  BRAID_ASSIGN(load::ByteSource text, graph::text_of_graph_file(input, warnings));
+  load::ByteSource text = std::move(input.bytes);
   std::pair reader(&graph::read_graphml, ".graphml");
   if (format == InputFormat::kGexf) reader = {&graph::read_gexf, ".gexf"};
   if (format == InputFormat::kGml) reader = {&graph::read_gml, ".gml"};

@@ -15,8 +15,7 @@ namespace braid::tabular {
 /// The format that the first few KiB of a file show, or kDetect.
 InputFormat graph_format_of(std::string_view head);
 
-/// Reads `input.bytes` once, to the end. Requires: if the options name an encoding, the bytes have
-/// been converted to UTF-8.
+/// Reads `input.bytes` once, to the end. Requires: they have been converted to UTF-8.
 Result<std::unique_ptr<TableSet>> open_graph_file(Input input, InputFormat format,
                                                   load::Warnings& warnings);
 

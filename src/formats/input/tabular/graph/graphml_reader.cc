@@ -49,6 +49,14 @@ class GraphmlReader {
     return out_.reserve(owner, id.size() + declaration.name.size());
   }
 
+  Status check_hyperedge(const XmlEvent& tag) {
+    if (out_.input().options.skip_hyperedges) return leave_out(tag);
+    return out_.error(place_of(tag),
+                      "the graph has a hyperedge, but an edge can join only two nodes",
+                      "pass <skip_hyperedges> to load the graph without its hyperedges"_refs,
+                      ErrorCode::unsupported);
+  }
+
   Status leave_out(const XmlEvent& tag) {
     const auto key = key_names_.find(std::string(tag.attribute("key").value_or("")));
     if (tag.name != "data" || key == key_names_.end()) return file_.leave_out(tag);
@@ -63,6 +71,7 @@ class GraphmlReader {
     return file_.read_children(tag, [&](const XmlEvent& child) {
       if (child.name == "node" || child.name == "edge")
         return read_element(child, parent, is_directed);
+      if (child.name == "hyperedge") return check_hyperedge(child);
       return child.name == "key" ? read_key(child) : leave_out(child);
     });
   }

@@ -97,8 +97,8 @@ class TypeConnector {
           found[1].hint == best.hint) {
         survey_.warn(
             "endpoint_type",
-            fmt::format("the values are keys of both {0} and {1}; {0} was chosen, and <{2}_type> "
-                        "sets another"_refs,
+            fmt::format("the values are keys of both {0} and {1}; name the node type of this "
+                        "endpoint with <{2}_type>"_refs,
                         excerpt_of(type.source_name), excerpt_of(types_[found[1].type].source_name),
                         is_from ? "from" : "to"),
             end.file, end.column);

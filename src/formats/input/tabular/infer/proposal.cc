@@ -139,7 +139,7 @@ class ProposalWriter {
     const std::string name =
         unused_name(std::string(is_taken ? "node_" : "") + (is_single ? "label" : "labels"), taken);
     if (!survey_.is_schemaless) {
-      survey_.warn("extra_labels",
+      survey_.warn("label_property",
                    fmt::format("the labels other than {} are stored in the property {}; "
                                "<schemaless> keeps them as labels"_refs,
                                type.name, name),

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/util/ascii.h"
+#include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/infer/survey.h"
 
 namespace braid::tabular::infer {
@@ -115,8 +116,7 @@ void describe_spellings(const Survey& survey, const TypeSurvey& type,
 }
 
 void describe_encoding(const TableSurvey& table, schema::NamedDeclaration& plan) {
-  // Any file in a Unicode encoding shows that itself.
-  if (!base::lower_case(table.options.csv.encoding).starts_with("utf"))
+  if (!names_utf8(table.options.csv.encoding))
     declare_clause(plan, "encoding", {table.options.csv.encoding});
 }
 

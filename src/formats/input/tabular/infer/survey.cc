@@ -77,6 +77,7 @@ class SourceSurveyor {
       return done ? done : naming_file(done.error(), table.name);
     });
   }
+  Status check_options() const { return opener_.check_options(); }
 
  private:
   /// Sets are copied as they grow.
@@ -168,6 +169,7 @@ Status survey_sources(std::vector<LoadSource> sources, const InferOptions& optio
     const Status read = surveyor.read(i, std::move(sources[i]));
     if (!read) return naming_file(read.error(), file);
   }
+  BRAID_TRY(surveyor.check_options());
   bool is_sampled = false;
   for (ValueSet* set : value_sets_of(survey)) {
     set->compact();

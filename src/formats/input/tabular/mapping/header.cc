@@ -188,18 +188,8 @@ void share_endpoint_column(TableHeader& header, const ChosenEndpoint& from,
   header.to = to.column;
 }
 
-void apply_column_options(TableHeader& header, const InputOptions& options,
-                          load::Warnings& warnings) {
+void apply_column_options(TableHeader& header, const InputOptions& options) {
   const std::vector<HeaderField> original = header.fields;
-  const auto locate = [&](const std::string& name, const std::string& option) {
-    const std::size_t at = column_for_option(original, name);
-    if (at == kNoColumn && !header.is_json) {
-      warnings.add({.kind = "unused_option",
-                    .message = option + " names a column that this file does not have",
-                    .column = name});
-    }
-    return at;
-  };
   for (HeaderField& field : header.fields) {
     if (options.foreign_key) field.role = ColumnRole::kIgnored;
   }
@@ -207,7 +197,7 @@ void apply_column_options(TableHeader& header, const InputOptions& options,
   ChosenEndpoint to;
   std::vector<bool> is_renamed(original.size());
   for (const auto& [name, target] : options.rename) {
-    const std::size_t at = locate(name, "<rename>"_refs);
+    const std::size_t at = column_for_option(original, name);
     if (at == kNoColumn) continue;
     HeaderField& field = header.fields[at];
     rename_field(field, target, is_renamed[at]);
@@ -216,7 +206,7 @@ void apply_column_options(TableHeader& header, const InputOptions& options,
     if (field.role == ColumnRole::kTo) to = {at, field.space};
   }
   for (const std::string& name : options.skip) {
-    const std::size_t at = locate(name, "<skip_column>"_refs);
+    const std::size_t at = column_for_option(original, name);
     if (at != kNoColumn) header.fields[at].role = ColumnRole::kIgnored;
   }
   const auto choose = [&](const std::string& name, ColumnRole role) {
@@ -429,7 +419,7 @@ Result<TableHeader> TableHeader::of(Chunk& chunk, const InputOptions& options,
     recognise_gremlin_columns(header);
   }
   const std::size_t counter = recognise_index_columns(header, chunk, options);
-  apply_column_options(header, options, warnings);
+  apply_column_options(header, options);
   if (counter != kNoColumn) skip_row_counter(header.fields[counter], warnings);
   if (has_row_ids) {
     HeaderField& field = header.fields.back();
@@ -548,6 +538,18 @@ void TableHeader::names_of(const Row& row, bool is_edge, std::vector<std::string
     }
   }
   std::erase(out, "");
+}
+
+bool has_column_for_option(const Columns& columns, const std::string& name) {
+  std::vector<HeaderField> fields;
+  for (const Column& column : columns) {
+    HeaderField& field = fields.emplace_back(parse_header_field(column.name));
+    if (column.name.empty()) field.column = field.name = "column_" + std::to_string(fields.size());
+  }
+  // The index of a data frame gets this name.
+  const bool may_have_index =
+      !columns.empty() && (columns[0].name.empty() || columns[0].name.starts_with("Unnamed: "));
+  return column_for_option(fields, name) != kNoColumn || (may_have_index && name == "index");
 }
 
 }  // namespace braid::tabular

@@ -131,4 +131,7 @@ struct TableHeader {
   bool is_foreign_key = false;
 };
 
+/// Whether an option such as InputOptions::skip finds a column by this name.
+bool has_column_for_option(const Columns& columns, const std::string& name);
+
 }  // namespace braid::tabular

@@ -7,6 +7,7 @@
 #include <fnmatch.h>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/header.h"
@@ -285,7 +286,8 @@ std::string unplanned_column(const Declaration& plan, const schema::Schema& grap
 }
 
 void warn_of_missing_columns(const Declaration& plan, const schema::Schema& graph,
-                             const TableHeader& header, load::Warnings& warnings) {
+                             const TableHeader& header, const InputOptions& options,
+                             load::Warnings& warnings) {
   const std::string other = unplanned_column(plan, graph, header);
   // JSON objects omit the members that have no value.
   if (header.is_headerless || (header.is_json && other.empty())) return;
@@ -297,12 +299,15 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
       return index && property_of_column(*type, field.name) == index;
     };
     if (planned_column(header, name) != kNoColumn || std::ranges::any_of(header.fields, fills_it) ||
-        std::ranges::count(schema::kPlanEndpoints, name) > 0)
+        std::ranges::count(schema::kPlanEndpoints, name) > 0 ||
+        std::ranges::count(options.skip, name) > 0)
       return;
     warnings.add(
         {.kind = "missing_column",
-         .message = fmt::format("the table lacks this column, {}; if it was renamed, pass {}", use,
-                                rename_hint(other.empty() ? "COLUMN" : other, name)),
+         .message = fmt::format("the table lacks this column, {}; if it was renamed, pass {}, and "
+                                "otherwise <skip_column '{}'>"_refs,
+                                use, rename_hint(other.empty() ? "COLUMN" : other, name),
+                                base::hint_name(name, "COLUMN")),
          .column = name});
   };
   for (const auto& [word, arguments] : plan.clauses) {
@@ -504,7 +509,7 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
     options.id_column = key[0];
   BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
   if (plan->is_edge) header.find_endpoints();
-  warn_of_missing_columns(*plan, *graph, header, warnings);
+  warn_of_missing_columns(*plan, *graph, header, options, warnings);
   return plan;
 }
 

@@ -10,6 +10,7 @@
 
 #include "base/columns/packed/text_page.h"
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/cell_value.h"
@@ -374,9 +375,11 @@ class TypedRows {
       const std::string& name = header_.fields[column].column;
       if (other_labels_.empty() || warnings_.has("extra_labels", name)) return std::nullopt;
       warnings_.add({.kind = "extra_labels",
-                     .message = "the label " + excerpt_of(other_labels_.front()) +
-                                " was not stored; to keep it, add \"labels: [String]?\" to " +
-                                out_.type().name,
+                     .message = out_.type().name + " cannot store the label " +
+                                excerpt_of(other_labels_.front()) +
+                                "; add \"labels: [String]?\" to the type, or pass <type> and "
+                                "<skip_column '"_refs +
+                                base::hint_name(name, "COLUMN") + "'>"_refs,
                      .line = row_.line,
                      .column = name});
       return std::nullopt;

@@ -23,12 +23,7 @@ constexpr std::size_t kReadVersionOffset = 19;
 
 Result<std::string> text_in_utf8(std::string_view bytes, const std::string& encoding) {
   const std::size_t size_max = (4 * bytes.size()) + 1;
-  const auto read = [&bytes](char* out, std::size_t size) -> Result<std::size_t> {
-    const std::size_t count = bytes.copy(out, size);
-    bytes.remove_prefix(count);
-    return count;
-  };
-  BRAID_ASSIGN(load::ByteSource source, transcoded(read, encoding, ""));
+  BRAID_ASSIGN(load::ByteSource source, transcoded(load::source_of(bytes), encoding, {}));
   Lookahead text(std::move(source));
   BRAID_TRY(text.fill(size_max));
   return std::string(text.text());
@@ -50,13 +45,8 @@ Value stored_value(sqlite3_stmt* statement, int column) {
 /// One pass over the rows of a table.
 class TableScan {
  public:
-  TableScan(Database& database, Statement statement, const DeclaredTable& table, const Input& input,
-            load::Warnings& warnings)
-      : database_(database),
-        statement_(std::move(statement)),
-        table_(table),
-        input_(input),
-        warnings_(warnings) {}
+  TableScan(Database& database, Statement statement, const DeclaredTable& table, const Input& input)
+      : database_(database), statement_(std::move(statement)), table_(table), input_(input) {}
 
   Result<bool> next(ValueRow& row) {
     row.line = ++line_;
@@ -82,7 +72,7 @@ class TableScan {
       if (const auto* const blob = row.values[i].as<Blob>()) bytes += blob->bytes.size();
       if (const auto* const text = row.values[i].as<std::string>()) {
         bytes += text->size();
-        if (base::utf8_end(*text) < text->size()) transcode(row, i);
+        if (base::utf8_end(*text) < text->size()) BRAID_TRY(transcode(row, i));
       }
       if (bytes <= input_.record_bytes_max) continue;
       return Error(ErrorCode::resource_limit, "the row is too large")
@@ -93,35 +83,31 @@ class TableScan {
   }
 
   /// SQLite stores whatever bytes a program calls text.
-  void transcode(ValueRow& row, std::size_t column) {
-    const std::string& name = table_.columns[column].name;
+  Status transcode(ValueRow& row, std::size_t column) {
     const std::string& given = input_.options.csv.encoding;
     const std::string bytes = *row.values[column].as<std::string>();
-    auto text = text_in_utf8(bytes, given.empty() ? "windows-1252" : given);
-    if (!text || base::utf8_end(*text) < text->size()) {
-      row.values[column] = Value();
-      row.fault = located({ErrorCode::parse_error, "the text is not UTF-8"})
-                      .with("field", name)
+    if (!given.empty()) {
+      Result<std::string> text = text_in_utf8(bytes, given);
+      if (!text && text.error().code() != ErrorCode::parse_error) return text.error();
+      if (text && base::utf8_end(*text) == text->size()) {
+        row.values[column] = *std::move(text);
+        return Unit{};
+      }
+    }
+    Error error = Error(ErrorCode::parse_error, "the text is not UTF-8")
+                      .with("field", table_.columns[column].name)
                       .with("value", excerpt_of(bytes))
-                      .with("remedy", "give its encoding with <encoding>"_refs);
-      return;
-    }
-    if (given.empty()) {
-      warnings_.add({.kind = "encoding",
-                     .message = fmt::format("text that is not UTF-8 was read as windows-1252, as "
-                                            "in \"{}\"; give its encoding with <encoding>"_refs,
-                                            excerpt_of(*text)),
-                     .line = line_,
-                     .column = name});
-    }
-    row.values[column] = *std::move(text);
+                      .with("remedy", "give its encoding, as in <encoding windows-1252>"_refs);
+    if (!names_utf8(given)) return error;
+    row.values[column] = Value();
+    row.fault = located(error);
+    return Unit{};
   }
 
   Database& database_;
   Statement statement_;
   const DeclaredTable& table_;
   const Input& input_;
-  load::Warnings& warnings_;
   std::uint64_t line_ = 0;
 };
 
@@ -173,7 +159,7 @@ class DatabaseTables final : public TableSet {
     }
     sql += " FROM " + base::in_quotes(table.info.name, '"') + " NOT INDEXED";
     BRAID_ASSIGN(Statement statement, database_->prepare(sql));
-    return std::make_shared<TableScan>(*database_, std::move(statement), table, input_, warnings_);
+    return std::make_shared<TableScan>(*database_, std::move(statement), table, input_);
   }
 
   Result<bool> next_row(TableScan& rows, ValueRow& row) const {

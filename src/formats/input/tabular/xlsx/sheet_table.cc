@@ -12,6 +12,7 @@
 #include "formats/input/tabular/mapping/header.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/value_rows.h"
+#include "formats/input/tabular/xlsx/sheet_body.h"
 #include "formats/input/tabular/xlsx/sheet_header.h"
 
 namespace braid::tabular::xlsx {
@@ -21,22 +22,50 @@ constexpr std::size_t kSampleRows = 100;
 
 struct SheetShape {
   SheetHeader header;
+  BodyRows rows;
   std::vector<CellRange> merged;
   /// By the column of the sheet, for those with a name or a value.
   std::map<std::uint32_t, ValueTally> tallies;
 };
+
+void tally_row(const SheetRow& row, const ValueOptions& options, SheetShape& shape) {
+  for (const SheetCell& cell : row.cells) {
+    ValueTally& column = shape.tallies[cell.column];
+    if (cell.has_value()) column.add(cell.value, row.number, options);
+  }
+}
+
+/// What the first pass has found below the sample. It has tallied those rows.
+enum class SheetRest : std::uint8_t { kNone, kOnlyData, kMixed };
+
+/// Finds and tallies the rows of data. Only a rest that is mixed is read again.
+Status survey_body(const SheetInput& in, std::span<const SheetRow> sample, SheetRest rest,
+                   SheetShape& shape) {
+  BodyScan scan(in, sample, shape.header,
+                [&](const SheetRow& row) { tally_row(row, in.input.options.values, shape); });
+  if (rest == SheetRest::kMixed) {
+    shape.tallies.clear();
+    BRAID_ASSIGN(auto xml, in.package.read(in.sheet.part));
+    SheetReader reader(std::move(xml), in.book, in.input);
+    for (SheetRow row;;) {
+      BRAID_ASSIGN(const bool has_row, reader.next(row));
+      if (!has_row) break;
+      BRAID_TRY(scan.add(row));
+    }
+  } else {
+    for (const SheetRow& row : sample) BRAID_TRY(scan.add(row));
+  }
+  BRAID_ASSIGN(shape.rows, scan.finish(rest != SheetRest::kOnlyData));
+  return Unit{};
+}
 
 Result<SheetShape> survey_sheet(const SheetInput& in) {
   const InputOptions& options = in.input.options;
   BRAID_ASSIGN(auto xml, in.package.read(in.sheet.part));
   SheetReader reader(std::move(xml), in.book, in.input);
   SheetShape shape;
-  const auto tally = [&](const SheetRow& row) {
-    for (const SheetCell& cell : row.cells) {
-      ValueTally& column = shape.tallies[cell.column];
-      if (cell.has_value()) column.add(cell.value, row.number, options.values);
-    }
-  };
+  SheetRow last;
+  bool is_mixed = options.after_gap == RowChoice::kSkip;
   std::vector<SheetRow> sample;
   std::uint64_t sample_bytes = 0;
   CsvOptions layout = options.csv;
@@ -52,7 +81,10 @@ Result<SheetShape> survey_sheet(const SheetInput& in) {
       sample_bytes += row.size_bytes;
       sample.push_back(row);
     } else {
-      tally(row);
+      const std::uint32_t previous = std::max(last.number, sample.back().number);
+      is_mixed = is_mixed || row.number > previous + 1 || may_repeat_header(row, sample);
+      tally_row(row, options.values, shape);
+      std::swap(last, row);
     }
   }
   if (seeks_header) layout.skip_lines = rows_above_header(sample, planned);
@@ -64,9 +96,10 @@ Result<SheetShape> survey_sheet(const SheetInput& in) {
   }
   shape.merged = reader.merged();
   BRAID_ASSIGN(shape.header, find_sheet_header(sample, shape.merged, layout, in.warnings));
-  for (const SheetRow& row : sample) {
-    if (row.number > shape.header.last_row) tally(row);
-  }
+  SheetRest rest = SheetRest::kNone;
+  if (last.number != 0)
+    rest = is_mixed || may_hold_totals(last, sample) ? SheetRest::kMixed : SheetRest::kOnlyData;
+  BRAID_TRY(survey_body(in, sample, rest, shape));
   for (const auto& [column, name] : shape.header.names) shape.tallies.try_emplace(column);
   return shape;
 }
@@ -87,7 +120,7 @@ class DataRows {
  public:
   DataRows(const SheetInput& in, std::unique_ptr<XmlReader> xml, const SheetShape& shape,
            const Columns& columns)
-      : in_(in), reader_(std::move(xml), in.book, in.input), header_row_(shape.header.last_row) {
+      : in_(in), reader_(std::move(xml), in.book, in.input), rows_(shape.rows) {
     for (const auto& [column, tally] : shape.tallies) {
       const std::string& name = columns[slots_.size()].name;
       slots_.push_back({column, name, is_unused_column(name, in.input.options)});
@@ -97,9 +130,9 @@ class DataRows {
 
   Result<bool> next(ValueRow& out) {
     SheetRow row;
-    while (row.number <= header_row_) {
+    while (!rows_.contains(row.number)) {
       BRAID_ASSIGN(const bool has_row, reader_.next(row));
-      if (!has_row) return false;
+      if (!has_row || row.number > rows_.last) return false;
     }
     check_row(row);
     out.line = row.number;
@@ -139,23 +172,13 @@ class DataRows {
   void check_row(const SheetRow& row) {
     if (row.is_hidden)
       warn("hidden_rows", row.number, "", "hidden and filtered rows were loaded like the others");
-    const auto is_name = [](const SheetCell& cell, const Slot& slot) {
-      return shown_text(cell) == slot.name;
-    };
-    if (std::ranges::equal(row.cells, slots_, is_name))
-      warn("repeated_header", row.number, "",
-           "a row that repeats the header was loaded as data; delete it from the sheet");
     const bool has_sum =
         (row.sums > 0 && row.formulas > previous_formulas_) ||
         base::is_one_of(shown_text(row.cells.front()),
                         {"total", "total:", "totals", "subtotal", "grand total", "sum"});
-    if (previous_row_ != 0 && has_sum) {
+    if (previous_row_ != 0 && has_sum && in_.input.options.total_row != RowChoice::kKeep) {
       warn("total_row", row.number, "",
            "a row with a sum was loaded as data; if it holds totals, delete it from the sheet");
-    } else if (previous_row_ != 0 && row.number > previous_row_ + 1) {
-      warn("rows_after_gap", row.number, "",
-           "rows below an empty row were loaded as data; move notes and other tables to sheets of "
-           "their own");
     }
     previous_row_ = row.number;
     previous_formulas_ = row.formulas;
@@ -190,7 +213,8 @@ class DataRows {
     } else if (flaw == Flaw::kPlaceholder) {
       warn("formula_results", row, slot.name,
            "the formula in " + cell + " has the saved result 0, which some libraries write for " +
-               "every formula; " + recalculate);
+               "every formula; " + recalculate +
+               ", or leave the column out with <skip_column>"_refs);
     } else if (!out.fault) {
       const bool is_formula = flaw == Flaw::kUncomputed;
       out.fault =
@@ -208,7 +232,7 @@ class DataRows {
 
   SheetInput in_;
   SheetReader reader_;
-  std::uint32_t header_row_;
+  BodyRows rows_;
   std::vector<Slot> slots_;
   /// The last row of each merged cell, by its first row and column.
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> merged_;

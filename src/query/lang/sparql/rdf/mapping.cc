@@ -8,6 +8,7 @@
 
 #include "base/util/coding.h"
 #include "base/util/hash.h"
+#include "query/lang/sparql/rdf/losses.h"
 #include "query/lang/sparql/rdf/writer.h"
 #include "storage/table/schemaless_row.h"
 
@@ -16,12 +17,6 @@ namespace {
 
 std::string quad_line(const Statement& statement) {
   return DocumentWriter(RdfSyntax::kNQuads).add(statement);
-}
-
-bool has_own_properties(const schema::EdgeType& type, const table::RowImage& edge) {
-  if (!type.is_schemaless) return !std::ranges::all_of(edge.values, &Value::is_null);
-  return std::ranges::any_of(table::schemaless_properties(edge).names,
-                             [](const std::string& name) { return !name.starts_with("__rdf_"); });
 }
 
 Error lost_in_move(std::string_view values, const table::RowImage& row) {
