@@ -267,7 +267,8 @@ class Inputs(contextlib.ExitStack):
     def _add_object(self, data: Any, settings: Options, body_name: str | None) -> None:
         kind, name = _kind_of(data), self._name_of(data, body_name)
         if kind is Kind.NETWORK:
-            settings, body_name = dict(settings), None
+            settings = {"undirected": "no" if data.is_directed() else "yes", **settings}
+            body_name = None
             data = Network(data, settings.pop("type", None), settings.pop("edge_type", None))
         elif kind is Kind.PANDAS:
             data = _arrow_input.with_index(data, self._infers)

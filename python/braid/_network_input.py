@@ -56,9 +56,6 @@ class Network:
         if graph.graph.keys() - {"name"}:
             warn("the attributes of the graph itself were not loaded: "
                  + ", ".join(map(str, graph.graph)), errors.LoadWarning)
-        if not graph.is_directed() and graph.number_of_edges():
-            warn("each undirected edge was stored once; match them without a direction, as in "
-                 "(a)--(b), and give algorithms the option direction: 'both'", errors.LoadWarning)
 
     def _nodes(self) -> Iterator[tuple[Any, list[str], Options, bool]]:
         """The last member says whether the node itself becomes the property `id`."""

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "base/util/ascii.h"
-#include "base/util/quoting.h"
 #include "base/value/value_text.h"
 #include "formats/input/written_time.h"
 
@@ -25,12 +24,6 @@ bool is_plausible_ms(std::int64_t ms) {
   constexpr std::int64_t kMin = 100'000'000'000;
   constexpr std::int64_t kMax = 10'000'000'000'000;
   return (ms >= kMin && ms < kMax) || (ms <= -kMin && ms > -kMax);
-}
-
-std::string how_time_was_read(std::string_view text, const Value& time) {
-  const auto* const date = time.as<Date>();
-  return base::excerpt(text) + " was read as " +
-         (date != nullptr ? columnar::to_text(*date) : columnar::to_text(*time.as<DateTime>()));
 }
 
 /// `has_more`: the input says more than `time` does.
@@ -156,15 +149,8 @@ Refused read_time_number(std::string_view whole, std::string_view fraction, Scal
     if (digits) return read_written_time(*digits, kind, context, out);
     return Refusal{.message = "the number is not YYYYMMDD, YYYYMMDDhhmmss or YYYYMMDDhhmmssSSS"};
   }
-  if (digits && digits->year >= 1800 && digits->year < 2200) {
-    if (Refused refused = read_written_time(*digits, kind, context, out)) return refused;
-    if (kind == ScalarKind::date) return std::nullopt;
-    context.warn("time_unit", [&] {
-      return how_time_was_read(whole, out) +
-             ", not as milliseconds; pass <time_unit digits> to accept this"_refs;
-    });
-    return std::nullopt;
-  }
+  if (digits && digits->year >= 1800 && digits->year < 2200)
+    return read_written_time(*digits, kind, context, out);
   std::int64_t ms = 0;
   std::from_chars(whole.data(), whole.data() + whole.size(), ms);
   if (is_integer && is_plausible_ms(ms)) return store_time({ms}, false, kind, context, out);
@@ -196,16 +182,17 @@ Refused read_time(std::string_view text, ScalarKind kind, const ValueContext& co
   return std::nullopt;
 }
 
-void check_default_unit(const Value& time, const ValueContext& context) {
+Refused check_default_unit(const Value& time) {
   constexpr std::int32_t kSerialDateOf1990 = 32'874;  // as a count of days, the year 2060
   const auto* const date = time.as<Date>();
   const std::int64_t count = date != nullptr ? date->days : time.as<DateTime>()->ms;
-  if (date != nullptr ? count < kSerialDateOf1990 : count == 0 || is_plausible_ms(count)) return;
-  context.warn("time_unit", [&] {
-    return how_time_was_read(std::to_string(count), time) + ", because an integer counts " +
-           (date != nullptr ? "days" : "milliseconds") + " since 1970; " +
-           std::string(kTimeUnitRemedy);
-  });
+  if (date != nullptr ? count < kSerialDateOf1990 : count == 0 || is_plausible_ms(count))
+    return std::nullopt;
+  return Refusal{.message = date != nullptr
+                                ? "as days since 1970, the number is " + columnar::to_text(*date)
+                                : "as milliseconds since 1970, the number is " +
+                                      columnar::to_text(*time.as<DateTime>()),
+                 .remedy = std::string(kTimeUnitRemedy)};
 }
 
 }  // namespace braid::load

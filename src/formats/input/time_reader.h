@@ -16,8 +16,8 @@ namespace braid::load {
 Refused read_time(std::string_view text, columnar::ScalarKind kind, const ValueContext& context,
                   Value& out);
 
-/// Warns if `time`, which was read from an integer in the default unit, is implausible.
-void check_default_unit(const Value& time, const ValueContext& context);
+/// Refuses `time`, which was read from an integer in the default unit, if it is implausible.
+Refused check_default_unit(const Value& time);
 
 inline constexpr std::string_view kTimeUnitRemedy =
     "give the unit with <time_unit days>, <= s>, <= ms>, <= us>, <= ns> or <= digits> "

@@ -302,9 +302,8 @@ Refused read_scalar_in(const ValueContext* context, const JsonCursor& cursor,
   if (context->options.time_unit != TimeUnit::kDefault)
     return read_time(cursor.raw(token), kind, *context, out);
   Refused refused = read_scalar(cursor, token, kind, out);
-  if (!refused) {
-    check_default_unit(out, *context);
-  } else if (!is_non_finite(cursor.raw(token))) {
+  if (!refused) return check_default_unit(out);
+  if (!is_non_finite(cursor.raw(token))) {
     refused->remedy += (refused->remedy.empty() ? "" : ", or ") + std::string(kTimeUnitRemedy);
   }
   return refused;

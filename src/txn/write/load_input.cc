@@ -9,6 +9,7 @@
 
 #include "formats/input/decompress.h"
 #include "formats/input/row_elements.h"
+#include "formats/input/tabular/mapping/units.h"
 #include "formats/input/tabular/open_input.h"
 #include "formats/input/tabular/partitions.h"
 #include "formats/input/tabular/row_mapper.h"
@@ -18,6 +19,7 @@
 #include "txn/write/load_nodes.h"
 #include "txn/write/load_request.h"
 #include "txn/write/load_table.h"
+#include "txn/write/planned_facts.h"
 #include "txn/write/refresh_load.h"
 
 namespace braid::write {
@@ -146,14 +148,17 @@ class SourceReader {
   explicit SourceReader(const LoadTarget& target)
       : target_(target),
         opener_(target.env),
-        mapper_(
-            target.schema,
-            [&target](const std::string& prefix) {
-              Result<bool> found = has_node_with_prefix(target.image(), prefix);
-              if (!found || *found || target.planned.refresh == nullptr) return found;
-              return has_node_with_prefix(target.planned.refresh->target(), prefix);
-            },
-            target.planned.plan) {}
+        units_(target.planned.plan),
+        mapper_(target.schema,
+                [&target](const std::string& prefix) {
+                  Result<bool> found = has_node_with_prefix(target.image(), prefix);
+                  if (!found || *found || target.planned.refresh == nullptr) return found;
+                  return has_node_with_prefix(target.planned.refresh->target(), prefix);
+                },
+                target.planned.plan,
+                {&units_, [&target](bool is_edge, const std::string& label, const std::string& id) {
+                   return sample_values(target.planned, target.image(), is_edge, label, id);
+                 }}) {}
 
   /// Returns the digest of the source's bytes.
   Result<base::Digest> read(std::size_t index, LoadSource source) {
@@ -228,6 +233,7 @@ class SourceReader {
       BRAID_TRY(
           check_implied_labels(target_.rows, refresh->target(), with_implied_label_, &supplied));
     }
+    target_.planned.new_units = units_.additions();
     target_.planned.stated_rows = target_.rows.size();
     if (creating_nodes_.empty()) return Unit{};
     if (target_.options.mode == LoadMode::kOverwrite) {
@@ -251,6 +257,9 @@ class SourceReader {
         {whole_path(input.options.directory, name_), input.options.is_listed && !is_in_set_});
     index_ = target_.rows.current_file();
     if (input.options.create_nodes) creating_nodes_[index_] = input.options;
+    std::optional<bool> is_undirected = input.options.is_undirected;
+    if (!is_undirected && table.info != nullptr) is_undirected = table.info->is_undirected;
+    if (is_undirected) target_.planned.file_directions[index_] = *is_undirected;
     if (table.info == nullptr) return Unit{};
     tabular::Input renamed = input;
     renamed.name = name_;
@@ -363,6 +372,7 @@ class SourceReader {
 
   const LoadTarget& target_;
   tabular::InputOpener opener_;
+  tabular::Units units_;
   tabular::RowMapper mapper_;
   /// Plain files share a scope, as they often hold parts of one table. A table of a set has its
   /// own.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "storage/schema/parser.h"
+#include "txn/write/planned_facts.h"
 #include "txn/write/refresh_load.h"
 #include "txn/write/writer.h"
 
@@ -23,6 +24,7 @@ Status read_plan(const LoadOptions& options, const schema::Schema& schema, Plann
 }
 
 Status PlannedAttempts::identify(const table::Image& image, bool warns) {
+  BRAID_TRY(settle_directions(rows_, image));
   if (rows_.refresh != nullptr) {
     BRAID_TRY(match_rows(rows_, image));
     if (rows_.rows.has_unknown_endpoints()) return Unit{};
@@ -78,7 +80,9 @@ Status PlannedAttempts::store(const Writer& writer, const table::Image& image,
                               const LoadSchema* grown, commit::PreparedChange& change) const {
   if (!reads_.predicates.empty() || (derived_ != nullptr && !derived_->removed.empty()))
     change.reliance = commit::Reliance::kAnyRow;
-  if (grown == nullptr && (rows_.given.empty() || image.is_restricted())) return Unit{};
+  const bool adds_nothing =
+      rows_.given.empty() && rows_.new_units.empty() && rows_.changed_directions.empty();
+  if (grown == nullptr && (adds_nothing || image.is_restricted())) return Unit{};
   BRAID_ASSIGN(const auto root, writer.root());
   if (grown != nullptr &&
       (!grown->has_free_ids(*root) || !root->catalogs->has(change.token.catalog)))
@@ -87,7 +91,8 @@ Status PlannedAttempts::store(const Writer& writer, const table::Image& image,
   const schema::Catalog& previous = *root->catalogs->at(change.token.catalog)->catalog;
   const schema::Catalog& types = grown != nullptr ? *grown->catalog() : previous;
   const schema::NamedList& stored = types.schema().document().named;
-  BRAID_ASSIGN(const schema::NamedList all, schema::with_plan(stored, rows_.given));
+  BRAID_ASSIGN(schema::NamedList all, schema::with_plan(stored, rows_.given));
+  BRAID_ASSIGN(all, with_facts(std::move(all), rows_));
   if (grown == nullptr && all == stored) return Unit{};
   BRAID_ASSIGN(const schema::Catalog next,
                types.with_named(all, std::max(types.next_id(), root->catalogs->next_id())));

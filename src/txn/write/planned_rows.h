@@ -64,6 +64,11 @@ struct PlannedRows {
   std::size_t stated_rows = 0;
   /// Those that were reported.
   std::set<std::string> warnings = {};
+  /// By LoadRows::file_of(): whether the file's edges are undirected, if it says.
+  std::map<std::size_t, bool> file_directions = {};
+  /// What the plan lacks (planned_facts.h). The map says whether an edge type becomes undirected.
+  schema::NamedList new_units = {};
+  std::map<std::string, bool> changed_directions = {};
 
   /// Sets `plan`.
   Status follow(const schema::Schema& schema);

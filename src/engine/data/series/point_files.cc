@@ -14,6 +14,7 @@
 #include "base/util/ascii.h"
 #include "braid/series.h"
 #include "engine/core/guarded.h"
+#include "formats/input/tabular/amount_columns.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/open_input.h"
 #include "txn/write/callers_function.h"
@@ -169,9 +170,11 @@ Status read_source(LoadSource source, tabular::InputOpener& opener, const FileOp
   known.push_back(options.value_column.empty() ? "value" : options.value_column);
   input.known_columns = [known] { return known; };
   load::Warnings warnings;
-  BRAID_ASSIGN(const tabular::OpenedInput opened, opener.open(std::move(input), warnings));
+  const ValueOptions values = input.options.values;
+  BRAID_ASSIGN(tabular::OpenedInput opened, opener.open(std::move(input), warnings));
   if (opened.table == nullptr)
     return Error(ErrorCode::bad_request, "the file has nodes and edges, not times and values");
+  opened.table = tabular::with_amount_spelling(std::move(opened.table), values);
   PointFile file(options, warnings, points);
   for (;;) {
     BRAID_ASSIGN(const std::unique_ptr<tabular::Chunk> chunk, opened.table->next());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/input/tabular/amount_columns.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <string>
@@ -17,8 +18,8 @@ namespace braid::tabular {
 namespace {
 
 struct AmountVotes {
-  /// The first one.
-  std::string unit;
+  /// How many amounts have each unit, in the order of their first rows.
+  std::vector<std::pair<std::string, std::size_t>> units;
   std::size_t amounts = 0;
   std::size_t others = 0;
   /// The amounts that can be read with only one decimal mark.
@@ -26,15 +27,29 @@ struct AmountVotes {
   std::size_t commas = 0;
   char planned_mark = 0;
   bool has_commas = false;
+  bool has_money = false;
 
   void add(std::string_view text) {
     constexpr std::size_t kOthersMax = 100;
     if (text.empty() || (amounts == 0 && others >= kOthersMax)) return;
     const auto amount = split_amount(text);
-    ++(amount ? amounts : others);
-    if (!amount) return;
+    if (!amount) {
+      const bool is_number = base::is_digit(text.back()) &&
+                             text.find_first_not_of("0123456789.,-") == std::string_view::npos;
+      if (!is_number) ++others;
+      has_money = has_money || (is_number && has_form_of_money(text));
+      return;
+    }
+    ++amounts;
+    // Other amounts show that a column has money. So does 30.00- for 5-.
+    has_money = has_money || (amount->evidence == WrittenAmount::Evidence::kText &&
+                              amount->unit != kPercentUnit && !text.starts_with('\''));
     has_commas = has_commas || amount->number.find(',') != std::string::npos;
-    if (unit.empty()) unit = amount->unit;
+    if (!amount->unit.empty()) {
+      const auto known =
+          std::ranges::find(units, amount->unit, [](auto& each) { return each.first; });
+      ++(known != units.end() ? *known : units.emplace_back(amount->unit, 0)).second;
+    }
     if (!plain_number(amount->number, ',')) ++points;
     if (!plain_number(amount->number, '.')) ++commas;
   }
@@ -82,7 +97,10 @@ class AmountChunk final : public WrappedChunk {
       if (found == found_.end()) continue;
       const AmountVotes& votes = found->second;
       ValueOptions& values = columns[i].values;
-      if (values.unit.empty()) values.unit = votes.unit;
+      if (values.unit.empty() && !votes.units.empty())
+        values.unit =
+            std::ranges::max(votes.units, {}, [](auto& each) { return each.second; }).first;
+      columns[i].has_money = votes.has_money;
       if (values.decimal_mark == 0) values.decimal_mark = votes.planned_mark;
       columns[i].has_commas = columns[i].has_commas || votes.has_commas;
       if (!has_given_mark_ && votes.points + votes.commas > 0)

@@ -44,6 +44,18 @@ bool has_type_mark(const PropertyType& type, std::string_view mark) {
          type.enum_values.front() == mark;
 }
 
+bool is_bare_number(std::string_view text) {
+  return text.find_first_of("123456789") != std::string_view::npos &&
+         (plain_number(text, '.') || plain_number(text, ','));
+}
+
+Refusal other_unit(const std::string& found) {
+  return {.message = "found " + found,
+          .remedy =
+              "write all values in one unit, or keep them as text: in a String property, or "
+              "with <rename 'COLUMN=NAME:string'>"_refs};
+}
+
 Refused read_points(const Cell& cell, char delimiter, const PropertyType& type, Value& out) {
   std::string buffer;
   const std::string_view text = base::trim_blanks(cell_text(cell, buffer));
@@ -205,7 +217,8 @@ class CellConverter {
       const auto json = python_as_json(text);
       return json ? from_json(*json, type, out) : refused;
     }
-    if (!base::is_digit(text.front()) && type.kind != ScalarKind::string && is_missing_word(text)) {
+    if (!base::is_digit(text.front()) && type.kind != ScalarKind::string &&
+        marks_missing_value(text)) {
       const bool is_nan = is_float(type.kind) && !is_sequence(type) && base::same_name(text, "nan");
       return is_nan ? from_json("NaN", type, out) : store({}, out);
     }
@@ -260,9 +273,10 @@ class CellConverter {
   }
 
   Refused to_number(std::string_view text, const PropertyType& type, Value& out) {
-    if (column_.values.unit == kPercentUnit) check_percent_sign(text, context_);
+    if (column_.values.unit == kPercentUnit && is_bare_number(text))
+      return other_unit("a number without the percent sign of the other values");
     if (parse_plain(text, type.kind, out)) return std::nullopt;
-    if (const auto amount = split_amount(text)) return from_amount(text, *amount, type, out);
+    if (const auto amount = split_amount(text)) return from_amount(*amount, type, out);
     if (base::is_one_of(text, {"inf", "+inf", "infinity", "+infinity"}))
       return from_json("Infinity", type, out);
     if (base::is_one_of(text, {"-inf", "-infinity"})) return from_json("-Infinity", type, out);
@@ -281,9 +295,10 @@ class CellConverter {
     return from_json(number, type, out);
   }
 
-  Refused from_amount(std::string_view text, const WrittenAmount& amount, const PropertyType& type,
-                      Value& out) {
+  Refused from_amount(const WrittenAmount& amount, const PropertyType& type, Value& out) {
     const bool is_percent = amount.unit == kPercentUnit;
+    if (!amount.unit.empty() && !column_.values.unit.empty() && amount.unit != column_.values.unit)
+      return other_unit("the unit " + amount.unit + " among values in " + column_.values.unit);
     if (is_percent && !is_float(type.kind))
       return Refusal{.message = "found a percentage", .remedy = "load it into a float"};
     // Few prices have three decimal places.
@@ -293,7 +308,6 @@ class CellConverter {
     if (is_percent) number += "e-2";
     if (Refused refused = from_json(number, type, out)) return refused;
     if (is_float(type.kind)) check_digits(number, out);
-    check_amount_unit(text, amount.unit, context_);
     return std::nullopt;
   }
 
@@ -319,7 +333,8 @@ class CellConverter {
     number = with_point ? *with_point : *with_comma;
     if (!with_comma || with_point == with_comma) return std::nullopt;
     // 1,234 is probably an integer and 1.234 a float. In the other type, neither reading is likely.
-    if (with_point && may_have_fraction == (text.find(',') != std::string_view::npos)) {
+    if (with_point && (column_.may_group_with_point ||
+                       may_have_fraction == (text.find(',') != std::string_view::npos))) {
       return Refusal{
           .message = "the number is ambiguous: it may be " + *with_point + " or " + *with_comma,
           .remedy = kDecimalMarkRemedy};

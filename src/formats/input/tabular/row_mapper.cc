@@ -147,12 +147,14 @@ struct RowMapper::State {
   Input planned;
 };
 
-RowMapper::RowMapper(const schema::Schema& schema, IdPrefixTest has_ids, schema::NamedList plan)
+RowMapper::RowMapper(const schema::Schema& schema, IdPrefixTest has_ids, schema::NamedList plan,
+                     KnownValues known)
     : state_(std::make_unique<State>()) {
   state_->plan = {&schema, std::move(plan)};
   state_->is_schemaless = schema.is_schemaless();
-  state_->mapper = schema.is_schemaless() ? make_schemaless_mapper(schema, std::move(has_ids))
-                                          : make_typed_mapper(schema, state_->plan.declarations);
+  state_->mapper = schema.is_schemaless()
+                       ? make_schemaless_mapper(schema, std::move(has_ids), std::move(known))
+                       : make_typed_mapper(schema, state_->plan.declarations, known.units);
 }
 
 RowMapper::~RowMapper() = default;

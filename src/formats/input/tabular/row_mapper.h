@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -34,6 +35,19 @@ inline std::string inferred_space(const std::string& label) { return '~' + label
 /// Whether the graph has a node whose id begins with this text.
 using IdPrefixTest = std::function<Result<bool>(const std::string& prefix)>;
 
+class Units;
+
+/// What the graph says about the values of its properties.
+struct KnownValues {
+  /// It outlives the mapper. Without it, units are compared only within a column.
+  Units* units = nullptr;
+  /// Of a schemaless graph: a value of each property in some stored rows with this label, which is
+  /// a string only if they have nothing else. `id` is that of a loaded row, and may be empty.
+  std::function<Result<std::map<std::string, Value>>(bool is_edge, const std::string& label,
+                                                     const std::string& id)>
+      sample = {};
+};
+
 /// Whether the table is an export of the graph. The plan's reading and names are for the
 /// source files, which may have other names for the columns or write 1.500 for 1500.
 bool is_exported_table(const Columns& columns, const std::string& file, const InputOptions& options,
@@ -47,7 +61,7 @@ class RowMapper {
  public:
   /// `schema` outlives the mapper and its rows.
   explicit RowMapper(const schema::Schema& schema, IdPrefixTest has_ids = {},
-                     schema::NamedList plan = {});
+                     schema::NamedList plan = {}, KnownValues known = {});
   ~RowMapper();
 
   /// Call it before the input is opened; it sets Input::known_columns.

@@ -12,7 +12,6 @@
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
-#include "formats/input/tabular/written_amount.h"
 #include "formats/input/tabular/written_number.h"
 #include "formats/input/written_time.h"
 
@@ -40,7 +39,9 @@ unsigned kind_of(const Value& value, const ValueOptions& options) {
   constexpr std::int64_t kExactMax = std::int64_t{1} << 53U;
   if (const auto* const text = value.as<std::string>()) {
     if (std::ranges::count(options.null_values, *text) > 0) return 0;
-    return base::trim_blanks(*text).empty() || is_missing_word(*text) ? kMissingText : kText;
+    return base::trim_blanks(*text).empty() || marks_missing_value(base::trim_blanks(*text))
+               ? kMissingText
+               : kText;
   }
   if (const auto* const number = value.as<std::int64_t>()) {
     if (!options.null_values.empty() &&
@@ -69,7 +70,7 @@ std::string kind_names(unsigned kinds) {
 
 bool spells_number(std::string_view text) {
   text = base::trim_blanks(text);
-  return !text.empty() && (looks_like_number(text) || split_amount(text));
+  return !text.empty() && looks_like_number(text);
 }
 
 bool spells_local_date(std::string_view text) {

@@ -6,11 +6,9 @@
 #include <initializer_list>
 #include <utility>
 
-#include <fmt/format.h>
 #include <utf8proc.h>
 
 #include "base/util/ascii.h"
-#include "base/util/quoting.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/written_number.h"
 
@@ -29,6 +27,10 @@ constexpr std::string_view kCurrencyCodes =
 /// A point may follow each.
 constexpr std::string_view kCurrencyWords =
     " kr Kr Fr fr SFr zł Kč Ft lei Lei лв руб грн Rs Rp RM RMB TL S/ R 円 元 원 ";
+/// Unlike PHP, TOP or RM, these rarely stand for anything else beside a number.
+constexpr std::string_view kCommonCurrencies =
+    " AUD BRL CAD CHF CNY CZK DKK EUR GBP HKD HUF INR JPY KRW MXN NOK NZD PLN SEK SGD USD ZAR kr "
+    "kr. Rs. ";
 constexpr std::pair<std::string_view, std::string_view> kCodesOfSigns[] = {
     {"€", "EUR"}, {"£", "GBP"}, {"US$", "USD"}, {"$US", "USD"}, {"₹", "INR"}, {"R$", "BRL"}};
 
@@ -114,9 +116,12 @@ bool has_other_letters(std::string_view text) {
 /// Removes the units and signs around a number, from the outside in.
 class AmountPeeler {
  public:
-  explicit AmountPeeler(std::string_view text) : rest_(text) {}
+  explicit AmountPeeler(std::string_view text) : text_(text), rest_(text) {}
 
   std::optional<WrittenAmount> run() {
+    // An export writes '-3, so that a spreadsheet does not take it for a formula.
+    is_escaped_ = has_own_form_ = rest_.starts_with("'-");
+    if (is_escaped_) rest_.remove_prefix(1);
     do {
       rest_ = base::trim_blanks(rest_);
     } while (take_first_unit() || take_last_unit() || take_sign());
@@ -141,17 +146,44 @@ class AmountPeeler {
     return base::is_one_of(unit_written_as(first_unit_.empty() ? last_unit_ : first_unit_), units);
   }
 
+  using Evidence = WrittenAmount::Evidence;
+
+  Evidence evidence() const {
+    constexpr std::ptrdiff_t kExactDigitsMax = 15;
+    const std::string_view unit = first_unit_.empty() ? last_unit_ : first_unit_;
+    const bool is_padded = rest_.size() > 1 && rest_[0] == '0' && base::is_digit(rest_[1]);
+    const std::string_view whole = rest_.substr(0, rest_.find_last_of(".,"));
+    if (is_padded || std::ranges::count_if(whole, base::is_digit) > kExactDigitsMax)
+      return Evidence::kNone;
+    if (unit.empty()) {
+      const bool has_cents =
+          rest_.size() > 3 && has_form_of_money(rest_) && !base::is_digit(rest_[rest_.size() - 3]);
+      // (38,40) may be a pair, and 1.- the number of a paragraph.
+      const bool is_plain =
+          is_whole_ ? rest_.ends_with(',')
+                    : has_cents && (signs_ != "(" || rest_.find('.') != std::string_view::npos);
+      return is_escaped_ || is_plain ? Evidence::kText : Evidence::kColumn;
+    }
+    const bool is_word = std::ranges::all_of(unit, base::is_ascii_byte) &&
+                         unit.find_first_of("$%") == std::string_view::npos &&
+                         (first_unit_.empty() || last_unit_.empty());
+    const bool is_common =
+        is_listed_currency(kCommonCurrencies, unit) && text_.find(' ') != std::string_view::npos;
+    return !is_word || is_common || is_whole_ || has_form_of_money(rest_) ? Evidence::kText
+                                                                          : Evidence::kNone;
+  }
+
   std::optional<WrittenAmount> with_unit(std::string number) const {
     if (first_unit_.empty() || last_unit_.empty()) {
       return WrittenAmount{
           std::move(number),
-          std::string(unit_written_as(first_unit_.empty() ? last_unit_ : first_unit_))};
+          std::string(unit_written_as(first_unit_.empty() ? last_unit_ : first_unit_)), evidence()};
     }
     // In "$5 CAD", the code tells which dollar it is.
     for (const auto& [sign, code] :
          {std::pair(first_unit_, last_unit_), std::pair(last_unit_, first_unit_)}) {
       if (is_currency_sign(sign) && is_listed_currency(kCurrencyCodes, code))
-        return WrittenAmount{std::move(number), std::string(code)};
+        return WrittenAmount{std::move(number), std::string(code), evidence()};
     }
     return std::nullopt;
   }
@@ -201,11 +233,13 @@ class AmountPeeler {
     return true;
   }
 
+  std::string_view text_;
   std::string_view rest_;
   std::string_view first_unit_;
   std::string_view last_unit_;
   std::string signs_;
   bool is_whole_ = false;
+  bool is_escaped_ = false;
   /// Even without a unit, the text is not a plain number.
   bool has_own_form_ = false;
 };
@@ -214,43 +248,26 @@ class AmountPeeler {
 
 std::optional<WrittenAmount> split_amount(std::string_view text) {
   constexpr std::size_t kAmountBytesMax = 64;
-  if (text.size() < 2 || text.size() > kAmountBytesMax ||
-      (base::is_digit(text.front()) && base::is_digit(text.back())) || has_other_letters(text) ||
+  if (!may_be_amount(text) || text.size() > kAmountBytesMax || has_other_letters(text) ||
       text.find_first_of("0123456789-") == std::string_view::npos)
     return std::nullopt;
   return AmountPeeler(with_ascii_marks(text)).run();
 }
 
-void check_amount_unit(std::string_view text, std::string_view unit,
-                       const load::ValueContext& context) {
-  const std::string& usual = context.options.unit;
-  if (unit.empty() || unit == usual) return;
-  if (usual.empty()) {
-    const std::string message = fmt::format("amounts in {} were stored as plain numbers", unit);
-    context.warn("unit", [&] { return std::string(message); });
-    const auto is_same = [&](const load::Warning& warning) {
-      return warning.column == context.column && warning.message == message;
-    };
-    if (std::ranges::any_of(context.warnings.all(), is_same)) return;
-  }
-  context.warn("mixed_units", [&] {
-    return fmt::format(
-        "\"{}\" is in {}, unlike earlier amounts, so the stored numbers cannot be compared or "
-        "added; convert the amounts in the file, or store the column as a String",
-        text, unit);
-  });
+std::optional<WrittenAmount> evident_amount(std::string_view text, bool has_money) {
+  using Evidence = WrittenAmount::Evidence;
+  std::optional<WrittenAmount> amount = split_amount(text);
+  if (amount && amount->evidence < (has_money ? Evidence::kColumn : Evidence::kText))
+    amount.reset();
+  return amount;
 }
 
-void check_percent_sign(std::string_view text, const load::ValueContext& context) {
-  if (text.find_first_of("123456789") == std::string_view::npos ||
-      (!plain_number(text, '.') && !plain_number(text, ',')))
-    return;
-  context.warn("mixed_units", [&] {
-    return fmt::format(
-        "{} has no percent sign, unlike other values, so it was not divided by 100; write all "
-        "values alike",
-        base::excerpt(text, 40));
-  });
+bool has_form_of_money(std::string_view number) {
+  const std::size_t mark = number.find_last_not_of("0123456789");
+  if (mark == std::string_view::npos || mark == 0) return false;
+  const std::size_t digits = number.size() - mark - 1;
+  return (digits == 2 && (number[mark] == '.' || number[mark] == ',')) ||
+         (digits == 3 && (number[mark] == ',' || number[mark] == '\''));
 }
 
 }  // namespace braid::tabular

@@ -4,11 +4,12 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "formats/input/value_context.h"
+#include "base/util/ascii.h"
 
 namespace braid::tabular {
 
@@ -20,15 +21,23 @@ struct WrittenAmount {
   /// A currency, or kPercentUnit. Empty for "(5)" and "5-". A sign that stands for only one
   /// currency is given as its code.
   std::string unit;
+  /// What shows that the text is no code such as RM101, and no range such as 30-.
+  enum class Evidence : std::uint8_t { kNone, kColumn, kText };
+  Evidence evidence = Evidence::kNone;
 };
+
+/// False for most plain numbers, and never for an amount.
+inline bool may_be_amount(std::string_view text) {
+  if (text.size() < 2) return false;
+  return !base::is_digit(text.back()) || !base::is_digit(text[text.front() == '-' ? 1 : 0]);
+}
 
 /// Nothing for a plain number, and for text that is no amount.
 std::optional<WrittenAmount> split_amount(std::string_view text);
+/// The same for a column without a declared type. `has_money` is Column::has_money.
+std::optional<WrittenAmount> evident_amount(std::string_view text, bool has_money);
 
-/// Warns if the amount `text` has another unit than its column, or if the column's is not known.
-void check_amount_unit(std::string_view text, std::string_view unit,
-                       const load::ValueContext& context);
-/// For a number in a column of percentages: warns if it lacks the sign.
-void check_percent_sign(std::string_view text, const load::ValueContext& context);
+/// Whether the number has two decimal places, or ends with a group of three digits.
+bool has_form_of_money(std::string_view number);
 
 }  // namespace braid::tabular

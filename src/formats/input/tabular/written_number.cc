@@ -103,4 +103,15 @@ bool is_missing_word(std::string_view text) {
          base::is_one_of(text, {"null", "na", "n/a", "#n/a", "<na>", "none", "nan", "nat", "\\n"});
 }
 
+bool marks_missing_value(std::string_view text) {
+  if (text.empty() || base::is_digit(text.back())) return false;
+  if (text.front() == '#' && text.size() > 4) {
+    return base::is_one_of(text, {"#DIV/0!", "#VALUE!", "#REF!", "#NUM!", "#NAME?", "#NULL!",
+                                  "#CALC!", "#SPILL!", "#ERROR!"});
+  }
+  return is_missing_word(text) ||
+         (text.size() <= 4 &&
+          base::is_one_of(text, {"-", "--", "---", "–", "—", "?", ".", "..", "...", "n.a."}));
+}
+
 }  // namespace braid::tabular

@@ -19,5 +19,7 @@ bool loses_digits(std::string_view text, float number);
 
 /// Whether programs write `text` for a missing value, such as NA or NULL.
 bool is_missing_word(std::string_view text);
+/// The same, or a mark such as - or #DIV/0! that spreadsheets and people write among numbers.
+bool marks_missing_value(std::string_view text);
 
 }  // namespace braid::tabular

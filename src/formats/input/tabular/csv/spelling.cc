@@ -10,12 +10,20 @@
 
 #include "base/util/ascii.h"
 #include "formats/input/tabular/csv/splitter.h"
+#include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/written_number.h"
 #include "formats/input/written_time.h"
 
 namespace braid::tabular::csv {
 namespace {
+
+/// Whether the text may be a list of two integers.
+bool may_be_pair(std::string_view text) {
+  const std::size_t comma = text.find(',');
+  return comma != std::string_view::npos && is_plain_integer(text.substr(0, comma)) &&
+         is_plain_integer(text.substr(comma + 1));
+}
 
 /// Counts the values that can be read in only one way.
 struct SpellingVotes {
@@ -27,6 +35,8 @@ struct SpellingVotes {
   std::size_t other = 0;
   char date_separator = 0;
   bool has_commas = false;
+  /// Some value, such as 1.200,50 or 3,05, has a comma that separates no elements of a list.
+  bool has_sure_comma = false;
   /// Some value can be read in two ways.
   bool has_open_number = false;
   bool has_open_date = false;
@@ -34,7 +44,7 @@ struct SpellingVotes {
   bool is_settled() const { return point + comma + day_first + month_first + other >= 100; }
 
   void add(std::string_view text) {
-    if (text.empty() || base::is_digits(text) || is_missing_word(text)) return;
+    if (text.empty() || base::is_digits(text) || marks_missing_value(text)) return;
     if (const auto time = load::split_time(text)) {
       if (time->evident_order() == DateOrder::kDayFirst) ++day_first;
       if (time->evident_order() == DateOrder::kMonthFirst) ++month_first;
@@ -46,6 +56,7 @@ struct SpellingVotes {
     const bool fits_point = plain_number(text, '.').has_value();
     const bool fits_comma = plain_number(text, ',').has_value();
     if (fits_point != fits_comma) ++(fits_point ? point : comma);
+    if (fits_comma && !fits_point && !may_be_pair(text)) has_sure_comma = true;
     if (!fits_point && !fits_comma) ++other;
     if (fits_point && fits_comma && text.find_first_of(".,") != std::string_view::npos)
       has_open_number = true;
@@ -68,7 +79,8 @@ void apply_votes(const SpellingVotes& own, const SpellingVotes& file, char delim
   if (values.decimal_mark != 0) return;
   if (own.point + own.comma > 0) {
     values.decimal_mark = own.point >= own.comma ? '.' : ',';
-    if (values.decimal_mark == ',' && delimiter == ',') column.comma = Column::Comma::kDoubtful;
+    if (values.decimal_mark == ',' && delimiter == ',' && !own.has_sure_comma)
+      column.comma = Column::Comma::kDoubtful;
     if (values.decimal_mark == ',' && delimiter != ';' && file.point > own.point)
       column.comma = Column::Comma::kUnlikely;
   } else if (file.point > 0 && file.comma == 0) {
@@ -199,12 +211,14 @@ void detect_spelling(std::string_view rows, Dialect dialect, const Input& input,
                       is_other_layout, votes, warnings);
   SpellingVotes file;
   std::map<char, SpellingVotes> dates;
-  for (const SpellingVotes& column : votes) {
+  for (std::size_t i = 0; i < votes.size(); ++i) {
+    const SpellingVotes& column = votes[i];
     dates[column.date_separator].day_first += column.day_first;
     dates[column.date_separator].month_first += column.month_first;
     if (column.other > 0) continue;
     file.point += column.point;
-    file.comma += column.comma;
+    if (dialect.delimiter != ',' || column.has_sure_comma || words[i] == ",")
+      file.comma += column.comma;
   }
   for (std::size_t i = 0; i < columns.size(); ++i) {
     file.day_first = dates[votes[i].date_separator].day_first;

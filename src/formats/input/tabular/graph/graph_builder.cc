@@ -23,8 +23,10 @@ using columnar::ScalarKind;
 
 class GraphTables final : public TableSet {
  public:
-  void add(const std::string& file, const std::string& name, std::unique_ptr<TableSource> rows) {
-    tables_.push_back({name, file + '/' + name});
+  void add(const std::string& file, const std::string& name, std::unique_ptr<TableSource> rows,
+           std::optional<bool> is_undirected = {}) {
+    tables_.push_back(
+        {.name = name, .source_name = file + '/' + name, .is_undirected = is_undirected});
     sources_.push_back(std::move(rows));
   }
 
@@ -357,16 +359,20 @@ std::vector<SlotColumn> GraphBuilder::node_columns() {
   return columns;
 }
 
+std::uint64_t GraphBuilder::undirected_count() const {
+  return traits_.is_directed ? stated_directions_[0]
+                             : parts_[1].rows.row_count() - stated_directions_[1];
+}
+
 std::vector<SlotColumn> GraphBuilder::edge_columns() {
   Part& part = parts_[1];
   const std::uint64_t count = part.rows.row_count();
-  const std::uint64_t undirected =
-      traits_.is_directed ? stated_directions_[0] : count - stated_directions_[1];
-  if (undirected > 0) {
+  const std::uint64_t undirected = undirected_count();
+  if (undirected > 0 && undirected < count && !input_.options.is_undirected) {
     warn("undirected_edges",
-         fmt::format("each undirected edge was stored once, from its source to its target ({} of "
-                     "{} edges); match them without a direction, as in (a)--(b), and give "
-                     "algorithms the option direction: 'both'",
+         fmt::format("{} of {} edges are undirected, and have the property directed: false; "
+                     "algorithms follow each edge from its source, unless you pass "
+                     "<undirected yes>"_refs,
                      undirected, count));
   }
   if (traits_.layout == GraphTraits::Layout::kSchemalessExport)
@@ -433,11 +439,18 @@ Result<std::unique_ptr<TableSet>> GraphBuilder::finish(const char* suffix) {
   const bool has_all = is_empty() || !input_.options.table.empty();
   const bool is_type_unwanted =
       input_.is_inferred_with_others || (parts_[0].has_labels && !input_.is_schemaless.has_value());
+  // An export has each edge as it is stored, whatever its type.
+  const bool is_export = traits_.layout == GraphTraits::Layout::kSchemalessExport ||
+                         traits_.layout == GraphTraits::Layout::kTypedExport;
+  std::optional<bool> is_undirected;
+  if (!is_export && (undirected_count() == 0 || undirected_count() == parts_[1].rows.row_count()))
+    is_undirected = undirected_count() > 0;
   auto tables = std::make_unique<GraphTables>();
   if (has_all || parts_[0].rows.row_count() > 0)
     tables->add(file, "nodes", std::move(parts_[0].rows).into_source(std::move(nodes), input_));
   if (has_all || parts_[1].rows.row_count() > 0 || !is_type_unwanted)
-    tables->add(file, "edges", std::move(parts_[1].rows).into_source(std::move(edges), input_));
+    tables->add(file, "edges", std::move(parts_[1].rows).into_source(std::move(edges), input_),
+                is_undirected);
   return std::unique_ptr<TableSet>(std::move(tables));
 }
 

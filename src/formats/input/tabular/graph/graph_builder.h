@@ -145,6 +145,7 @@ class GraphBuilder {
   SlotColumn column_for(std::size_t slot, std::string name,
                         columnar::ScalarKind kind = columnar::ScalarKind::string) const;
   std::vector<SlotColumn> node_columns();
+  std::uint64_t undirected_count() const;
   std::vector<SlotColumn> edge_columns();
   void append_attribute_columns(Part& part, std::vector<SlotColumn>& columns);
   static std::string claim_name(Part& part, std::string name);

@@ -25,7 +25,7 @@ bool is_declarable(const std::string& text) {
 
 std::string type_word_of(const ColumnSurvey& column) {
   const columnar::PropertyType type = column.profile.type();
-  if (column.profile.has_only_empty_lists()) return "any";
+  if (column.profile.has_only_empty_lists() || column.field.declared == "point") return "any";
   std::string word = column.profile.declaration();
   if (!word.empty()) return word;
   if (column.profile.is_blank() || type.shape != columnar::Shape::scalar) return "any";
@@ -93,6 +93,7 @@ class DeclarationWriter {
       if (is_first) type.is_edge ? describe_edges(type, plan) : describe_nodes(type, plan);
       if (type.tables.empty()) continue;
       describe_files(type, is_first, plan);
+      describe_facts(type, plan);
       if (!survey_.table_of(type).key_columns.empty() &&
           schema::find_clause(&plan, "match") != nullptr) {
         std::erase_if(plan.clauses, [](const auto& clause) { return clause.word == "match"; });
@@ -154,6 +155,32 @@ class DeclarationWriter {
   bool is_added(const TypeSurvey& type) const {
     return typed_ != nullptr && !type.is_edge && typed_->node_type(type.name) != nullptr &&
            stored_.graph->node_type(type.name) == nullptr;
+  }
+
+  /// The load would record these too, but a proposal shows them.
+  void describe_facts(const TypeSurvey& type, Declaration& plan) const {
+    const auto is_undirected = [&](std::size_t index) {
+      const TableSurvey& table = survey_.tables[index];
+      return table.options.is_undirected.value_or(table.info.is_undirected.value_or(false));
+    };
+    if (stored_.graph == nullptr && type.is_edge && std::ranges::all_of(type.tables, is_undirected))
+      declare_clause(plan, "undirected");
+    const std::string& label = plan.labels.front();
+    const Declaration* const stored = schema::find_plan(stored_.declarations, type.is_edge, label);
+    for (const ColumnSurvey& column : type.columns) {
+      const std::string unit = column.profile.unit();
+      if (unit.empty() || (stored_.graph != nullptr && !column.is_new)) continue;
+      std::string name = survey_.is_schemaless ? column.field.name : column.property;
+      if (typed_ != nullptr) {
+        const schema::RecordType* record = typed_->node_type(label);
+        if (type.is_edge) record = typed_->edge_type(label);
+        const auto index = property_of_column(*record, column.field.name);
+        if (!index || !columnar::is_numeric(record->properties[*index].type.kind)) continue;
+        name = record->properties[*index].name;
+      }
+      if (schema::find_clause(stored, "unit", name) == nullptr)
+        declare_clause(plan, "unit", {name, unit});
+    }
   }
 
   void describe_files(const TypeSurvey& type, bool is_first, Declaration& plan) const {

@@ -355,6 +355,10 @@ class SchemaGrower {
   Status widen(const Change& change, const PropertyType& own, const std::string& cause) {
     const schema::Property& property = change.type.properties[change.property];
     const bool is_key = change.type.is_key_member(change.property);
+    // As text, the stored amounts would lack their unit.
+    const bool has_unit =
+        schema::find_clause(schema::find_plan(plan_, change.is_edge, change.type.name), "unit",
+                            property.name) != nullptr;
     // Only a document holds both lists and other values.
     PropertyType last;
     if (property.type.shape == columnar::Shape::list) last.kind = columnar::ScalarKind::json;
@@ -362,6 +366,7 @@ class SchemaGrower {
       const bool is_possible = is_key ? wider.kind != columnar::ScalarKind::f64 &&
                                             schema::can_widen_key(property.type, wider)
                                       : schema::can_widen(property.type, wider);
+      if (has_unit && !columnar::is_numeric(wider.kind)) continue;
       if (!is_possible || schema::guess_word(wider) == schema::guess_word(property.type)) continue;
       apply(change, wider, "of " + cause);
       return Unit{};

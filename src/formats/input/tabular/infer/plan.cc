@@ -126,7 +126,8 @@ class TablePlanner {
           table_.header.empty() || table_.has_row_types ? "" : column.profile.declaration();
       const schema::LoadClause* const planned =
           schema::find_clause(type.plan, "column", column.field.name);
-      if (planned != nullptr && planned->arguments[1] != "any" && planned->arguments[1] != declared)
+      if (planned != nullptr && planned->arguments[1] != "any" &&
+          (planned->arguments[1] != declared || column.profile.is_written()))
         continue;
       if (!declared.empty() || column.field.is_unnamed)
         options.rename.emplace_back(spelling,

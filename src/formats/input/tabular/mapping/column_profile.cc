@@ -34,7 +34,8 @@ bool may_be_integer(const Cell& cell, const HeaderField& field, const Column& co
 }
 
 bool is_blank_or_missing(std::string_view text) {
-  return base::trim_blanks(text).empty() || is_missing_word(text);
+  text = base::trim_blanks(text);
+  return text.empty() || marks_missing_value(text);
 }
 
 bool accepts(const columnar::PropertyType& type, const Cell& cell, const Column& column) {
@@ -109,15 +110,19 @@ Cell as_document(const Cell& cell, const HeaderField& field) {
   return {.kind = Cell::Kind::kJson, .text = base::trim_blanks(cell.text)};
 }
 
-/// The type as which a load would accept a text that may also be a code; empty if there is none.
-std::string_view possible_type(std::string_view text) {
-  if (text.size() >= 6 && base::is_digit(text.front()) &&
-      (text.find_first_of("/-") != std::string_view::npos || (text[2] == '.' && text[5] == '.')) &&
-      load::split_time(text))
-    return text.find(':') == std::string_view::npos ? "date" : "datetime";
+/// Whether a declared number would accept a text that may also be a code, such as 12 000.
+bool may_be_number(std::string_view text) {
   const bool is_code = text.starts_with('+') || text.starts_with('0');
-  if (is_code || std::ranges::count(text, '.') == 3) return {};
-  return plain_number(text, '.') || plain_number(text, ',') ? "double" : "";
+  return !is_code && std::ranges::count(text, '.') != 3 &&
+         (plain_number(text, '.') || plain_number(text, ','));
+}
+
+bool is_version_name(const HeaderField& field) {
+  if (field.key.find("version") == std::string::npos) return false;
+  std::vector<std::string> words = lower_words(field.name);
+  if (words.size() > 1 && is_one_of(words.back(), {"no", "nr", "num", "number", "id", "name"}))
+    words.pop_back();
+  return words.back() == "version";
 }
 
 }  // namespace
@@ -174,6 +179,9 @@ void ColumnProfile::declare(const HeaderField& field, const Column& column) {
   if (field.is_requested && field.declared != "point") require_type(field);
   declared_ = !is_declared_ || declared_ == stated ? stated : std::nullopt;
   is_declared_ = true;
+  fraction_sizes_.clear();  // another program may have written this table
+  has_stated_type_ =
+      has_stated_type_ || !field.declared.empty() || (stated && stated != columnar::PropertyType());
   is_stated_ = is_stated_ || stated || !field.declared.empty();
 }
 
@@ -197,9 +205,11 @@ bool ColumnProfile::keep_required(const Cell& cell, const Column& column, Candid
 
 void ColumnProfile::add_blank(const Cell& cell) {
   if (cell.kind != Cell::Kind::kJson) ++blanks_;
-  if (cell.kind == Cell::Kind::kText && !missing_words_.contains(cell.text) &&
-      is_missing_word(cell.text))
-    missing_words_.emplace(cell.text);
+  const std::string_view text = base::trim_blanks(cell.text);
+  if (text.empty() || missing_words_.contains(cell.text)) return;
+  const bool is_word = is_missing_word(text);
+  has_missing_marks_ = has_missing_marks_ || !is_word;
+  if (cell.kind == Cell::Kind::kText || !is_word) missing_words_.emplace(cell.text);
 }
 
 bool ColumnProfile::changes_nothing(const Cell& cell, const HeaderField& field) const {
@@ -208,29 +218,10 @@ bool ColumnProfile::changes_nothing(const Cell& cell, const HeaderField& field) 
          (candidates_ & ~candidate::of_exact_number(cell.value)) == 0;
 }
 
-void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column& column,
-                        std::uint64_t line) {
+ColumnProfile::Candidates ColumnProfile::types_shown(const Cell& cell, const HeaderField& field,
+                                                     const Column& column, std::uint64_t line,
+                                                     bool is_integer) {
   const bool is_text = cell.kind == Cell::Kind::kText || cell.kind == Cell::Kind::kQuoted;
-  const bool is_integer = (is_text || cell.kind == Cell::Kind::kJson) && cell.text.size() < 19 &&
-                          is_plain_integer(cell.text);
-  if (!is_integer && ((is_text && candidate::is_blank_or_missing(cell.text)) ||
-                      (cell.kind == Cell::Kind::kJson && cell.text == "NaN"))) {
-    add_blank(cell);
-    return;
-  }
-  if (++values_ > 1 && changes_nothing(cell, field)) {
-    ++typed_values_;
-    return;
-  }
-  if (candidate::is_empty_list(cell)) ++empty_lists_;
-  if (field.declared.empty() && holds_decimals(cell, column)) {
-    add_decimal(cell, field, column, line);
-    return;
-  }
-  if (values_ == 1 && field.declared.empty()) doubt_ = date_serial_warning(cell, field, line);
-  if (is_integer && candidate::is_date_number(cell.text)) add_date_number(cell, column);
-  if (candidates_ == candidate::kString && !field.declared.empty()) return;
-  const Candidates before = candidates_;
   Candidates shown = field.declared.empty() ? candidate::of_cell(cell) : candidates_;
   if (field.declared.empty() && (is_text || cell.kind == Cell::Kind::kString)) {
     add_list(base::trim_blanks(cell.text), field, line);
@@ -246,10 +237,41 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if (is_text && field.declared.empty() &&
       (shown == candidate::kString || candidate::is_short_exponent(cell.text)))
     add_text(base::trim_blanks(cell.text), field, line);
-  if (is_text && !is_integer && field.declared.empty() && (shown & candidate::kFloat) != 0) {
-    check_spelling(cell.text, field, column, line);
-    if (column.comma == Column::Comma::kUnlikely) shown = candidate::kString;
+  if (!is_text || is_integer || !field.declared.empty() ||
+      (shown & candidates_ & candidate::kFloat) == 0)
+    return shown;
+  has_doubtful_number_ = has_doubtful_number_ || column.may_group_with_point;
+  return column.comma == Column::Comma::kUnlikely ||
+                 is_doubtful(base::trim_blanks(cell.text), field, column, line)
+             ? candidate::kString
+             : shown;
+}
+
+void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column& column,
+                        std::uint64_t line) {
+  const bool is_text = cell.kind == Cell::Kind::kText || cell.kind == Cell::Kind::kQuoted;
+  const bool is_integer = (is_text || cell.kind == Cell::Kind::kJson) && cell.text.size() < 19 &&
+                          is_plain_integer(cell.text);
+  if (!is_integer && ((is_text && candidate::is_blank_or_missing(cell.text)) ||
+                      (cell.kind == Cell::Kind::kJson && cell.text == "NaN"))) {
+    add_blank(cell);
+    return;
   }
+  if (!has_stated_type_) written_.add(cell, field, column, line, candidates_);
+  if (++values_ > 1 && changes_nothing(cell, field)) {
+    ++typed_values_;
+    return;
+  }
+  if (candidate::is_empty_list(cell)) ++empty_lists_;
+  if (field.declared.empty() && holds_decimals(cell, column)) {
+    add_decimal(cell, field, column, line);
+    return;
+  }
+  if (values_ == 1 && field.declared.empty()) serial_ = date_serial_warning(cell, field, line);
+  if (is_integer && candidate::is_date_number(cell.text)) add_date_number(cell, column);
+  if (candidates_ == candidate::kString && !field.declared.empty()) return;
+  const Candidates before = candidates_;
+  const Candidates shown = types_shown(cell, field, column, line, is_integer);
   candidates_ &= shown;
   Candidates unproven = candidates_ & ~candidate::kString;
   if (is_integer) unproven &= ~(candidate::kSigned | candidate::kUnsigned | candidate::kFloat);
@@ -268,6 +290,7 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if (required_ != 0 && keep_required(cell, column, before)) return;
   // A leading zero is no doubtful case: it marks a code.
   if ((before & candidate::kScalars) != 0 && (candidates_ & candidate::kScalars) == 0 &&
+      outlier_.kind.empty() &&
       (!cell.text.starts_with('0') ||
        cell.text.find_first_not_of("0123456789") != std::string::npos)) {
     std::string buffer;
@@ -310,28 +333,25 @@ void ColumnProfile::add_decimal(const Cell& cell, const HeaderField& field, cons
 
 void ColumnProfile::add_text(std::string_view text, const HeaderField& field, std::uint64_t line) {
   constexpr std::size_t kFormattedBytesMax = 48;
-  if (text.size() > kFormattedBytesMax) return;
-  if (std::ranges::none_of(text, base::is_digit)) {
-    if (base::is_one_of(text, {"-", "--", "?", ".", "..", "...", "–", "—", "n.a.", "unknown"}))
-      ++placeholders_;
-    return;
+  if (text.size() > kFormattedBytesMax || std::ranges::none_of(text, base::is_digit)) return;
+  const bool is_date = is_short_date(text);
+  const bool is_number = !is_date && (split_amount(text) || candidate::may_be_number(text));
+  if ((!is_date && !is_number && !candidate::has_unit(text)) || formatted_values_++ > 0) return;
+  std::string cause = fmt::format(
+      "is not a plain number, so it compares as text and toFloat() gives null; write it like "
+      "-1234.5 in the file, or confirm with {}",
+      candidate::declaring_option(field, "string"));
+  if (is_date) {
+    cause =
+        "has no century; to read dates, give the earliest possible year, as in "
+        "<years_from 1930>"_refs;
+  } else if (is_number) {
+    cause = fmt::format(
+        "is not a plain number; to convert it, pass {}, and otherwise the same with :string",
+        candidate::declaring_option(field, "double"));
   }
-  const bool is_amount = split_amount(text).has_value();
-  const std::string_view type = is_amount ? "double" : candidate::possible_type(text);
-  if (type.empty() && !candidate::has_unit(text)) return;
-  if (formatted_values_++ > 0) return;
   formatted_ = {
-      .kind = "mixed_values",
-      .message =
-          type.empty()
-              ? fmt::format("\"{}\" is not a plain number, so it compares as text and toFloat() "
-                            "gives null; write it like -1234.5 in the file, or confirm with {}",
-                            text, candidate::declaring_option(field, "string"))
-              : fmt::format(
-                    "\"{}\" {}; to convert it, pass {}, and otherwise the same with :string", text,
-                    is_amount ? "is not a plain number" : "may be a code",
-                    candidate::declaring_option(field, type)),
-      .line = line};
+      .kind = "mixed_values", .message = fmt::format("\"{}\" {}", text, cause), .line = line};
 }
 
 void ColumnProfile::add_list(std::string_view text, const HeaderField& field, std::uint64_t line) {
@@ -355,24 +375,42 @@ load::Warning ColumnProfile::list_warning() const {
           .line = first_list_.line};
 }
 
-void ColumnProfile::check_spelling(std::string_view text, const HeaderField& field,
-                                   const Column& column, std::uint64_t line) {
-  const auto note = [&](load::Warning& warning, std::string_view other, std::string_view more) {
-    if (!warning.kind.empty()) return;
-    warning = {.kind = "doubtful_number",
-               .message = fmt::format(
-                   "\"{}\" was read as a number; if it is {}, pass {}, and otherwise {}",
-                   excerpt_of(text), other, candidate::declaring_option(field, "string"), more),
-               .line = line};
-  };
-  if (column.comma == Column::Comma::kDoubtful) note(doubt_, "a list", "<decimal_mark ,>"_refs);
+bool ColumnProfile::has_padded_twin(std::string_view text) {
+  // A column with more different values than this holds measurements.
+  constexpr std::size_t kVersionsMax = 1'024;
+  constexpr std::size_t kVersionBytesMax = 8;
   const std::size_t point = text.find('.');
-  if (point == std::string_view::npos || column.values.decimal_mark == ',') return;
-  const std::string_view fraction = text.substr(point + 1);
-  has_short_fraction_ = has_short_fraction_ || fraction.size() == 1;
-  if (fraction.size() > 1 && fraction.front() != '0' && fraction.back() == '0' &&
-      base::is_digits(fraction))
-    note(padded_fraction_, "a version or code whose last zero matters", "the same with :double");
+  if (point == std::string_view::npos || text.size() > kVersionBytesMax ||
+      fraction_sizes_.size() >= kVersionsMax || !base::is_digits(text.substr(0, point)) ||
+      !base::is_digits(text.substr(point + 1)) || text[point + 1] == '0')
+    return false;
+  const std::string_view number = text.substr(0, text.find_last_not_of('0') + 1);
+  const auto known = fraction_sizes_.find(number);
+  if (known != fraction_sizes_.end()) return known->second != text.size();
+  fraction_sizes_.emplace(number, text.size());
+  return false;
+}
+
+bool ColumnProfile::is_doubtful(std::string_view text, const HeaderField& field,
+                                const Column& column, std::uint64_t line) {
+  const bool may_be_list =
+      column.comma == Column::Comma::kDoubtful && text.find(',') != std::string_view::npos;
+  const bool is_version = candidate::is_version_name(field);
+  if (!may_be_list && !is_version && (column.values.decimal_mark == ',' || !has_padded_twin(text)))
+    return false;
+  has_doubtful_number_ = true;
+  if (is_version) {
+    outlier_.kind = "doubtful_number";  // a column of versions needs no note
+    return true;
+  }
+  outlier_ = {
+      .kind = "doubtful_number",
+      .message = fmt::format(
+          "\"{}\" may be {}; if it is a number, pass {}", excerpt_of(text),
+          may_be_list ? "a list" : "a version or code whose last zero matters",
+          may_be_list ? "<decimal_mark ,>"_refs : candidate::declaring_option(field, "double")),
+      .line = line};
+  return true;
 }
 
 void ColumnProfile::add_date_number(const Cell& cell, const Column& column) {
@@ -384,7 +422,10 @@ void ColumnProfile::add_date_number(const Cell& cell, const Column& column) {
   has_digit_times_ = has_digit_times_ || cell.text.size() > 8;
 }
 
+bool ColumnProfile::is_written() const { return !has_stated_type_ && written_.type(); }
+
 columnar::PropertyType ColumnProfile::type() const {
+  if (is_written()) return *written_.type();
   if (declared_) return *declared_;
   if (requested_ && values_ == 0) return *requested_;
   if (values_ > 0 && formatted_values_ == values_) return {};
@@ -404,6 +445,7 @@ bool ColumnProfile::has_only_empty_lists() const {
 }
 
 std::uint64_t ColumnProfile::value_count() const {
+  if (is_written()) return values_ - written_.missing_count();
   return values_ + (type() == columnar::PropertyType() ? blanks_ : 0);
 }
 
@@ -422,7 +464,7 @@ std::vector<std::string> ColumnProfile::null_words() const {
 
 std::string ColumnProfile::declaration() const {
   using columnar::ScalarKind;
-  if (is_blank() || is_stated_ || candidates_ == 0) return {};
+  if (!is_written() && (is_blank() || is_stated_ || candidates_ == 0)) return {};
   const columnar::PropertyType found = type();
   const std::string brackets = found.shape == columnar::Shape::list ? "[]" : "";
   switch (found.kind) {
@@ -439,17 +481,17 @@ std::string ColumnProfile::declaration() const {
 
 std::vector<load::Warning> ColumnProfile::warnings() const {
   std::vector<load::Warning> out;
-  const bool has_serials = doubt_.kind == "date_serial";
-  if (has_serials && columnar::is_numeric(type().kind)) out.push_back(doubt_);
+  if (is_written()) return out;
+  if (!serial_.kind.empty() && columnar::is_numeric(type().kind)) out.push_back(serial_);
   if (lists_ > 0 && lists_ * 2 >= list_samples_ && type() == columnar::PropertyType())
     out.push_back(list_warning());
   if (declared_) return out;
   if (!warnings_.empty() && candidates_ != 0)
     std::ranges::copy(warnings_[candidate::first_of(candidates_)].all(), std::back_inserter(out));
-  const load::Warning& cause = formatted_values_ > typed_values_ ? formatted_ : outlier_;
+  const load::Warning& plain = formatted_values_ > typed_values_ ? formatted_ : outlier_;
+  const load::Warning& cause = written_.misfit().kind.empty() ? plain : written_.misfit();
   const std::uint64_t convertible = typed_values_ + formatted_values_;
-  if (!cause.kind.empty() && convertible > 0 &&
-      (is_stated_ || convertible * 2 >= values_ - placeholders_)) {
+  if (!cause.message.empty() && convertible > 0 && (is_stated_ || convertible * 2 >= values_)) {
     out.push_back(cause);
     out.back().message =
         "the column is " + columnar::to_string(type()) + " because " + cause.message;
@@ -462,9 +504,6 @@ std::vector<load::Warning> ColumnProfile::warnings() const {
              "{0} was read as text; if it means a missing value, pass <null {0}>"_refs, word)});
     break;
   }
-  if (type().kind != columnar::ScalarKind::f64) return out;
-  if (!doubt_.kind.empty() && !has_serials) out.push_back(doubt_);
-  if (!padded_fraction_.kind.empty() && has_short_fraction_) out.push_back(padded_fraction_);
   return out;
 }
 

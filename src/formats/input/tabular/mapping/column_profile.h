@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "formats/input/tabular/mapping/header.h"
+#include "formats/input/tabular/mapping/written_values.h"
 #include "formats/input/tabular/python_literal.h"
 #include "formats/input/warnings.h"
 
@@ -23,7 +25,7 @@ namespace braid::tabular {
 /// are not.
 bool looks_like_number(std::string_view text);
 
-/// Whether a field with this text is a string, whatever the spelling of numbers and dates.
+/// Whether an export needs no note to read this text as a string. Stored exports rely on it.
 bool is_surely_text(std::string_view text);
 
 class ColumnProfile {
@@ -49,6 +51,14 @@ class ColumnProfile {
   /// The Neo4j suffix, such as "long[]", with which a schemaless load gives every row type(). Empty
   /// if the file declares the type, or if no suffix keeps all values.
   std::string declaration() const;
+  /// The currency of its amounts, or kPercentUnit. It is empty unless type() is numeric.
+  std::string unit() const { return is_written() ? written_.unit() : std::string(); }
+  /// Whether type() comes from WrittenValues.
+  bool is_written() const;
+  /// Whether a mark such as - stands for a missing value.
+  bool has_missing_marks() const { return has_missing_marks_; }
+  /// Whether a value such as 3.10 or 38,40 may or may not be the number that it looks like.
+  bool has_doubtful_number() const { return has_doubtful_number_; }
   /// Whether the values are all integers that could be dates written as YYYYMMDD[hhmmss[mmm]].
   bool may_be_dates() const { return values_ > 0 && date_numbers_ == values_; }
 
@@ -73,8 +83,14 @@ class ColumnProfile {
   void add_list(std::string_view text, const HeaderField& field, std::uint64_t line);
   load::Warning list_warning() const;
   void add_date_number(const Cell& cell, const Column& column);
-  void check_spelling(std::string_view text, const HeaderField& field, const Column& column,
-                      std::uint64_t line);
+  /// Whether the text, which looks like a float, may be a list or a version instead.
+  bool is_doubtful(std::string_view text, const HeaderField& field, const Column& column,
+                   std::uint64_t line);
+  /// Whether the table also has this number with more or fewer zeros at its end.
+  bool has_padded_twin(std::string_view text);
+  /// The types that the cell allows by its looks.
+  Candidates types_shown(const Cell& cell, const HeaderField& field, const Column& column,
+                         std::uint64_t line, bool is_integer);
 
   Candidates candidates_ = ~Candidates{0};
   std::optional<columnar::PropertyType> declared_;
@@ -84,14 +100,16 @@ class ColumnProfile {
   bool is_declared_ = false;
   /// A header or a file's schema states a type.
   bool is_stated_ = false;
+  /// The same, except for a format that only stores the values as strings.
+  bool has_stated_type_ = false;
   std::uint64_t values_ = 0;
   std::uint64_t empty_lists_ = 0;
   /// Cells such as "" and NA, which are values only in a text column.
   std::uint64_t blanks_ = 0;
   std::set<std::string, std::less<>> missing_words_;
-  /// Values such as "-" and "?".
-  std::uint64_t placeholders_ = 0;
-  /// Values such as $9.50 and 1/31/26, which are not inferred as numbers or dates, and the first.
+  bool has_missing_marks_ = false;
+  WrittenValues written_;
+  /// Values such as 12 kg and 1/31/26, which are no plain numbers or dates, and the first.
   std::uint64_t formatted_values_ = 0;
   load::Warning formatted_;
   /// How many of the first texts are lists of Python or JSON, and an example.
@@ -110,11 +128,11 @@ class ColumnProfile {
   /// Values that look like numbers or dates, and the first value that made the column text.
   std::uint64_t typed_values_ = 0;
   load::Warning outlier_;
-  /// A value that may not be meant as a number.
-  load::Warning doubt_;
-  /// A value such as 1.10, and whether there is one such as 1.9.
-  load::Warning padded_fraction_;
-  bool has_short_fraction_ = false;
+  /// The first value, if it may be a spreadsheet's date.
+  load::Warning serial_;
+  bool has_doubtful_number_ = false;
+  /// The lengths of the short fractions of this table, by their text without final zeros.
+  std::map<std::string, std::size_t, std::less<>> fraction_sizes_;
   /// For each candidate.
   std::vector<load::Warnings> warnings_;
 };

@@ -14,6 +14,7 @@
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/written_amount.h"
 
 namespace braid::tabular {
 namespace guessed {
@@ -75,7 +76,7 @@ bool is_plainly(const Cell& cell, const Column& column, const PropertyType& type
   const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
   const bool is_padded = digits.size() > 1 && digits[0] == '0' && base::is_digit(digits[1]);
   return (!is_padded && has_only_digits_and_points(text)) || looks_like_number(text) ||
-         (!is_padded && is_formatted_number(text));
+         (!is_padded && is_formatted_number(text)) || evident_amount(text, column.has_money);
 }
 
 bool is_readable(const Cell& cell, const Column& column, ScalarKind kind) {
@@ -92,6 +93,7 @@ bool needs_option(const Cell& cell, Column column, ScalarKind kind) {
        {std::pair('.', DateOrder::kMonthFirst), std::pair(',', DateOrder::kDayFirst)}) {
     column.values.decimal_mark = mark;
     column.values.date_order = order;
+    column.values.years_from = 2000;
     if (is_readable(cell, column, wide)) return true;
   }
   return false;
@@ -117,7 +119,9 @@ bool keeps_cell(const Cell& cell, const HeaderField& field, const Column& column
   if (!is_scalar && value.as<Value::List>()->empty()) return true;
   ColumnProfile profile;
   profile.declare(field, {});
-  profile.add(cell, field, column, 0);
+  const bool spells_list = !is_scalar && cell.kind == Cell::Kind::kString;
+  profile.add(spells_list ? Cell{.kind = Cell::Kind::kQuoted, .text = cell.text} : cell, field,
+              column, 0);
   const columnar::PropertyType own = profile.type();
   return profile.is_blank() ||
          (own.shape == type.shape &&

@@ -5,13 +5,10 @@
 #include <map>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/util/ascii.h"
 #include "base/value/json_text.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/mapping/cells.h"
-#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/row_ids.h"
 #include "storage/schema/schema.h"
@@ -293,20 +290,6 @@ void warn_of_misplaced_role(const TableHeader& header, load::Warnings& warnings)
                 .column = header.fields[column].column});
 }
 
-/// Graphs have text from such columns, so only an option makes them points.
-void warn_of_points(const TableHeader& header, load::Warnings& warnings) {
-  for (const HeaderField& field : header.fields) {
-    if (field.declared != "point" || field.is_requested || field.role != ColumnRole::kProperty)
-      continue;
-    warnings.add({.kind = "stored_as_text",
-                  .message = fmt::format(
-                      "the points were stored as text; to store points in a schemaless graph, pass "
-                      "{}, and otherwise the same with :string",
-                      retype_hint(field.column, field.name, field.is_list ? "point[]" : "point")),
-                  .column = field.column});
-  }
-}
-
 /// The value of `crs` in settings such as `{crs:WGS-84}`.
 std::string crs_in_settings(std::string_view settings) {
   for (const std::string_view setting : base::split_at(base::trim(settings, "{}"), ',')) {
@@ -442,7 +425,6 @@ Result<TableHeader> TableHeader::of(Chunk& chunk, const InputOptions& options,
     header.assign(i, field.role);
   }
   warn_of_misplaced_role(header, warnings);
-  warn_of_points(header, warnings);
   return header;
 }
 

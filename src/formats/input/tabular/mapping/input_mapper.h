@@ -28,9 +28,9 @@ class InputMapper {
 
 /// `plan` outlives the result.
 std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema,
-                                               const schema::NamedList& plan);
+                                               const schema::NamedList& plan, Units* units);
 std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema,
-                                                    IdPrefixTest has_ids);
+                                                    IdPrefixTest has_ids, KnownValues known);
 
 /// Whether the options apply only to edges.
 inline bool has_edge_options(const InputOptions& options) {

@@ -2,6 +2,7 @@
 // Finds the roles and types of the columns of tables for a schemaless graph.
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,6 +19,7 @@
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/schemaless_rows.h"
+#include "formats/input/tabular/mapping/units.h"
 #include "formats/input/tabular/row_ids.h"
 #include "storage/schema/load_declaration.h"
 
@@ -29,8 +31,8 @@ constexpr std::string_view kUnnamedInput = "<unnamed>";
 
 class SchemalessMapper final : public InputMapper {
  public:
-  SchemalessMapper(const schema::Schema& schema, IdPrefixTest has_ids)
-      : schema_(schema), has_ids_(std::move(has_ids)) {}
+  SchemalessMapper(const schema::Schema& schema, IdPrefixTest has_ids, KnownValues known)
+      : schema_(schema), has_ids_(std::move(has_ids)), known_(std::move(known)) {}
 
   Status begin(Input& input) override {
     options_ = input.options;
@@ -45,8 +47,11 @@ class SchemalessMapper final : public InputMapper {
     BRAID_ASSIGN(table_, describe(first, warnings));
     BRAID_TRY(find_inferred_spaces());
     use_inferred_spaces(table_);
+    stored_.reset();
     if (!first.is_json() && first.rewind()) BRAID_TRY(sample(first, warnings));
     use_planned_types(first.columns(), warnings);
+    if (may_be_stored_as_text(first)) BRAID_TRY(sample_stored(first));
+    choose_conversions(table_);
     return true;
   }
 
@@ -54,13 +59,7 @@ class SchemalessMapper final : public InputMapper {
     if (!chunk.is_json()) return map_schemaless_rows(schema_, table_, chunk, out, warnings);
     BRAID_ASSIGN(SchemalessTable table, describe(chunk, warnings));
     use_inferred_spaces(table);
-    for (const std::size_t i : table.properties) {
-      const auto* const clause = schema::find_clause(plan_, "column", table.header.fields[i].name);
-      if (clause != nullptr && is_one_of(clause->arguments[1], {"long", "double"}))
-        table.planned_numbers.insert(i);
-      if (clause != nullptr && is_one_of(clause->arguments[1], {"date", "datetime"}))
-        table.planned_times[i] = clause->arguments[1];
-    }
+    choose_conversions(table);
     if (!table_.header.fields.empty() && !options_.foreign_key &&
         table.header.has_endpoints() != table_.header.has_endpoints())
       return missing_endpoints_error();
@@ -100,6 +99,107 @@ class SchemalessMapper final : public InputMapper {
   }
 
  private:
+  std::string_view planned_word(const HeaderField& field) const {
+    const schema::LoadClause* const clause = schema::find_clause(plan_, "column", field.name);
+    return clause == nullptr ? std::string_view() : std::string_view(clause->arguments[1]);
+  }
+
+  static columnar::PropertyType type_declared_by(const HeaderField& field) {
+    ColumnProfile profile;
+    profile.declare(field, {});
+    return profile.type();
+  }
+
+  /// Whether the table has points, or dates in JSON. Releases before format 15 stored them as text.
+  bool may_be_stored_as_text(const Chunk& first) const {
+    const auto is_date = [](const schema::LoadClause& each) {
+      return each.word == "column" && each.arguments[1].starts_with("date");
+    };
+    return std::ranges::count(table_.header.fields, "point", &HeaderField::declared) > 0 ||
+           (first.is_json() && plan_ != nullptr && std::ranges::any_of(plan_->clauses, is_date));
+  }
+
+  Status sample_stored(Chunk& first) {
+    if (stored_) return Unit{};
+    stored_.emplace();
+    if (!known_.sample || !first.rewind()) return Unit{};
+    Row row;
+    BRAID_ASSIGN(const bool has_row, first.next(row));
+    const TableHeader& header = table_.header;
+    const bool is_valid = has_row && !row.fault;
+    const bool is_edge = is_valid ? header.is_edge_row(row) : header.has_endpoints();
+    std::vector<std::string> names;
+    std::string buffer;
+    if (is_valid) header.names_of(row, is_edge, names);
+    const std::string id(is_valid && table_.id != kNoColumn ? cell_id(row.cells[table_.id], buffer)
+                                                            : "");
+    first.rewind();
+    BRAID_ASSIGN(stored_,
+                 known_.sample(is_edge, names.empty() ? label_of(table_) : names.front(), id));
+    return Unit{};
+  }
+
+  /// Null if the sample has no value of the property.
+  Value stored_value(const HeaderField& field) const {
+    if (!stored_ || !stored_->contains(field.name)) return {};
+    return stored_->at(field.name);
+  }
+
+  static bool is_text(const Value& value) {
+    const auto* const list = value.as<Value::List>();
+    if (list != nullptr && !list->empty()) return is_text(list->front());
+    return value.is<std::string>() && value.tag() == Value::Tag::kNone;
+  }
+
+  static const std::string& label_of(const SchemalessTable& table) {
+    return table.given_name.empty() ? table.default_name : table.given_name;
+  }
+
+  void choose_conversions(SchemalessTable& table) const {
+    table.units = known_.units;
+    for (const std::size_t i : table.properties) {
+      HeaderField& field = table.header.fields[i];
+      const std::string_view word = planned_word(field);
+      if (field.declared == "point" && !field.is_requested) {
+        if (word.starts_with("string") || is_text(stored_value(field))) continue;
+        field.is_requested = true;
+        table.types[i] = type_declared_by(field);
+      }
+      if (!field.declared.empty() || is_one_of(word, {"", "any", "string", "boolean"}) ||
+          (table.header.is_json && word.starts_with("date") && is_text(stored_value(field))))
+        continue;
+      table.types[i] = type_declared_by(parse_header_field("x:" + std::string(word)));
+      table.converted.insert(i);
+      if (!word.ends_with("[]")) table.planned.insert(i);
+    }
+  }
+
+  /// A column without a planned type keeps that of its stored values where it can be read in two
+  /// ways. Returns whether it does.
+  Result<bool> follow_stored_type(Chunk& first, std::size_t column, const ColumnProfile& profile) {
+    const HeaderField& field = table_.header.fields[column];
+    const bool is_string = profile.type() == columnar::PropertyType();
+    bool has_numbers =
+        is_string && known_.units != nullptr &&
+        !known_.units->settle({table_.header.has_endpoints(), label_of(table_), field.name})
+             .empty();
+    if (!has_numbers && (is_string ? profile.has_doubtful_number()
+                                   : profile.is_written() || profile.has_missing_marks())) {
+      BRAID_TRY(sample_stored(first));
+      const Value stored = stored_value(field);
+      if (!is_string && stored.is<std::string>() && is_text(stored)) {
+        table_.types[column] = columnar::PropertyType();
+        return true;
+      }
+      has_numbers = is_string && (stored.is<double>() || stored.is<std::int64_t>());
+    }
+    if (!has_numbers) return false;
+    table_.types[column]->kind = columnar::ScalarKind::f64;
+    table_.planned.insert(column);
+    table_.converted.insert(column);
+    return true;
+  }
+
   /// Text is read as the type of the plan where it can be. Other values keep their types.
   void use_planned_types(const Columns& columns, load::Warnings& warnings) {
     for (const std::size_t i : table_.properties) {
@@ -107,15 +207,14 @@ class SchemalessMapper final : public InputMapper {
       const schema::LoadClause* const clause = schema::find_clause(plan_, "column", field.name);
       if (clause == nullptr || clause->arguments[1] == "any" || !field.declared.empty()) continue;
       const HeaderField stated = parse_header_field("x:" + clause->arguments[1]);
-      ColumnProfile profile;
-      profile.declare(stated, {});
-      const columnar::PropertyType wanted = profile.type();
+      const columnar::PropertyType wanted = type_declared_by(stated);
       auto own = columns[i].type ? columns[i].type : table_.types[i];
       const bool fits =
           !own || own->kind == wanted.kind ||
           (columnar::is_numeric(own->kind) && columnar::is_numeric(wanted.kind)) ||
           (!columns[i].type && (wanted.kind == columnar::ScalarKind::string || stated.is_list));
-      if (!fits) {
+      // Text in a column of numbers or times is converted or refused.
+      if (!fits && (own->kind != columnar::ScalarKind::string || stated.declared == "boolean")) {
         own->nullable = false;
         warnings.add(
             {.kind = "planned_type",
@@ -138,8 +237,8 @@ class SchemalessMapper final : public InputMapper {
   }
 
   Status find_inferred_spaces() {
-    const std::string& label = table_.given_name.empty() ? table_.default_name : table_.given_name;
-    spaces_ = {table_.header.has_endpoints() ? "" : label, options_.from_type, options_.to_type};
+    spaces_ = {table_.header.has_endpoints() ? "" : label_of(table_), options_.from_type,
+               options_.to_type};
     for (std::string& space : spaces_) {
       bool is_used = false;
       if (has_ids_ && !space.empty()) {
@@ -229,10 +328,7 @@ class SchemalessMapper final : public InputMapper {
                             "use <skip_column> or <rename> with the number of one of them"_refs);
       }
       table.properties.push_back(i);
-      if (field.declared.empty()) continue;
-      ColumnProfile profile;
-      profile.declare(field, {});
-      table.types[i] = profile.type();
+      if (!field.declared.empty()) table.types[i] = type_declared_by(field);
     }
     std::sort(table.properties.begin(), table.properties.end(),
               [&](std::size_t left, std::size_t right) {
@@ -258,6 +354,9 @@ class SchemalessMapper final : public InputMapper {
       if (profiles[i].is_blank()) continue;
       table_.types[i] = profiles[i].type();
       if (schema::find_clause(plan_, "column", header.fields[i].name) != nullptr) continue;
+      BRAID_ASSIGN(const bool follows, follow_stored_type(chunk, i, profiles[i]));
+      if (follows) continue;
+      if (profiles[i].is_written()) table_.converted.insert(i);
       for (load::Warning& warning : profiles[i].warnings()) {
         warning.column = header.fields[i].column;
         warnings.add(std::move(warning));
@@ -268,6 +367,9 @@ class SchemalessMapper final : public InputMapper {
 
   const schema::Schema& schema_;
   IdPrefixTest has_ids_;
+  KnownValues known_;
+  /// KnownValues::sample, once a column of this table has needed it.
+  std::optional<std::map<std::string, Value>> stored_;
   /// Those of the nodes, the sources and the targets; empty if the graph has none for their label.
   std::array<std::string, 3> spaces_;
   InputOptions options_;
@@ -280,8 +382,8 @@ class SchemalessMapper final : public InputMapper {
 }  // namespace
 
 std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema,
-                                                    IdPrefixTest has_ids) {
-  return std::make_unique<SchemalessMapper>(schema, std::move(has_ids));
+                                                    IdPrefixTest has_ids, KnownValues known) {
+  return std::make_unique<SchemalessMapper>(schema, std::move(has_ids), std::move(known));
 }
 
 }  // namespace braid::tabular

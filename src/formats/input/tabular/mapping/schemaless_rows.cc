@@ -22,6 +22,7 @@
 #include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/units.h"
 #include "storage/schema/schemaless.h"
 
 namespace braid::tabular {
@@ -48,6 +49,7 @@ class SchemalessRows {
         header_(table.header),
         columns_(columns),
         warnings_(warnings),
+        units_(table.units),
         id_space_(header_.space_of(table.id)),
         from_space_(header_.endpoint_space(true)),
         to_space_(header_.endpoint_space(false)) {}
@@ -151,12 +153,20 @@ class SchemalessRows {
     return true;
   }
 
+  /// Requires: the row has a label or an edge type.
+  PropertyName name_of(std::size_t column) const {
+    return {out_.is_edge, names_.front(), header_.fields[column].name};
+  }
+
   bool keeps_cells(std::size_t column, const table::CellColumn& cells) const {
     using columnar::ScalarKind;
     if (!header_.fields[column].declared.empty() || columns_[column].restore) return false;
+    if (!names_.empty() && units_.is_percentage(name_of(column))) return false;
     const std::optional<columnar::PropertyType>& planned = table_.types[column];
     switch (cells.kind()) {
-      case table::CellKind::kText: return columns_[column].type && is_short(cells.text_bytes());
+      case table::CellKind::kText:
+        return columns_[column].type && is_short(cells.text_bytes()) &&
+               !table_.converted.contains(column);
       case table::CellKind::kInt64: return !planned || planned->kind != ScalarKind::f64;
       case table::CellKind::kFloat: return !planned || planned->kind != ScalarKind::i64;
       default: return true;
@@ -194,7 +204,8 @@ class SchemalessRows {
   bool read_plain(std::size_t column, Value& out) const {
     const Cell& cell = row_.cells[column];
     if (!header_.fields[column].declared.empty() || columns_[column].restore) return false;
-    if (cell.kind == Cell::Kind::kString && columns_[column].type && is_short(cell.text)) {
+    if (cell.kind == Cell::Kind::kString && columns_[column].type && is_short(cell.text) &&
+        !table_.converted.contains(column)) {
       if (auto* const text = const_cast<std::string*>(out.as<std::string>());
           text != nullptr && out.tag() == Value::Tag::kNone) {
         text->assign(cell.text);
@@ -246,11 +257,16 @@ class SchemalessRows {
       Value& value = object.values[count++];
       if (read_plain(column, value)) {
         ++plain_count;
-        continue;
-      }
-      if (const Problem problem = read_property(column, value = Value()))
+      } else if (const Problem problem = read_property(column, value = Value())) {
         return fault_at(column, *problem);
-      if (!columns_[column].is_partition && is_plain(cell, value)) ++plain_count;
+      } else if (!columns_[column].is_partition && is_plain(cell, value)) {
+        ++plain_count;
+      }
+      if (value.is<std::string>() || !units_.applies_to(cell) || names_.empty()) continue;
+      const bool is_guess = field.declared.empty() && table_.planned.contains(column);
+      if (const Problem problem =
+              units_.check(column, name_of(column), field, cell, value, is_guess))
+        return fault_at(column, *problem);
     }
     object.names.resize(count);
     object.values.resize(count);
@@ -267,45 +283,58 @@ class SchemalessRows {
     return read_cell(row_.cells[column], columns_[column], type, row_.line, warnings_, out);
   }
 
-  void warn_of_string(std::size_t column) {
-    const std::string& name = header_.fields[column].column;
-    if (warnings_.has("planned_type", name)) return;
-    warnings_.add({.kind = "planned_type",
-                   .message = fmt::format(
-                       "the plan has this column as numbers, but \"{}\" is a string and stays one",
-                       excerpt_of(row_.cells[column].text)),
-                   .line = row_.line,
-                   .column = name});
+  /// For a text that would be stored beside the numbers or times of its column.
+  load::ValueProblem misplaced_text(std::size_t column) {
+    const HeaderField& field = header_.fields[column];
+    columnar::PropertyType type = *table_.types[column];
+    const bool is_number = columnar::is_numeric(type.kind);
+    if (is_number) type.kind = columnar::ScalarKind::f64;
+    Value unused;
+    const Problem cause = read_as(column, type, unused);
+    std::string remedy = cause
+                             ? cause->remedy
+                             : "to convert it, pass " + retype_hint(field.column, field.name,
+                                                                    is_number ? "double" : "date");
+    if (remedy.empty()) remedy = "correct the value";
+    return cell_problem(
+        fmt::format("the column holds {}; {}", is_number ? "numbers" : "dates or times",
+                    cause ? cause->message : "this value would change if it were converted"),
+        is_number ? "a number" : "a date or a time",
+        remedy + "; to store text, pass " + retype_hint(field.column, field.name, "string"));
   }
 
-  void warn_of_time(std::size_t column, const std::string& type) {
-    const HeaderField& field = header_.fields[column];
-    if (warnings_.has("planned_type", field.column)) return;
-    warnings_.add(
-        {.kind = "planned_type",
-         .message = fmt::format("\"{}\" is a string in JSON and stays one; to store a {}, "
-                                "pass {}, and otherwise the same with :string",
-                                excerpt_of(row_.cells[column].text), type,
-                                retype_hint(field.column, field.name, type)),
-         .line = row_.line,
-         .column = field.column});
+  Problem read_string(std::size_t column, Value& out) {
+    Cell& cell = row_.cells[column];
+    const bool may_be_list = !cell.text.empty() && std::string_view("])}").find(cell.text.back()) !=
+                                                       std::string_view::npos;
+    if (!table_.converted.contains(column) ||
+        (table_.types[column]->shape == columnar::Shape::list && !may_be_list))
+      return read_as(column, {}, out);
+    cell.kind = Cell::Kind::kQuoted;
+    Problem problem = read_text(column, out);
+    cell.kind = Cell::Kind::kString;
+    return problem;
   }
 
   Problem read_property(std::size_t column, Value& out) {
     const Cell& cell = row_.cells[column];
     if (cell.kind == Cell::Kind::kNull) return std::nullopt;
     if (!header_.fields[column].declared.empty()) return read_declared(column, out);
-    if (const auto& restore = columns_[column].restore)
-      return take(columnar::canonical_document(restore(cell.value)), "a value", out);
+    if (const auto& restore = columns_[column].restore) {
+      Problem problem = take(columnar::canonical_document(restore(cell.value)), "a value", out);
+      if (problem || cell.kind != Cell::Kind::kString || !out.is<std::string>() ||
+          out.tag() != Value::Tag::kNone || !table_.converted.contains(column))
+        return problem;
+    }
     if (cell.kind == Cell::Kind::kValue)
       return take(columnar::canonical_document(cell.value), "a value", out);
-    if (cell.kind == Cell::Kind::kString) {
-      if (table_.planned_numbers.contains(column)) warn_of_string(column);
-      if (const auto time = table_.planned_times.find(column); time != table_.planned_times.end())
-        warn_of_time(column, time->second);
-      return read_as(column, {}, out);
-    }
+    if (cell.kind == Cell::Kind::kString) return read_string(column, out);
     if (cell.kind != Cell::Kind::kJson) return read_text(column, out);
+    if (const auto& usual = table_.types[column];
+        usual && usual->shape == columnar::Shape::list &&
+        usual->kind == columnar::ScalarKind::date && table_.converted.contains(column) &&
+        !read_as(column, *usual, out) && keeps_cell(cell, {}, columns_[column], *usual, out))
+      return std::nullopt;
     const bool is_float = is_one_of(cell.text, {"NaN", "Infinity", "-Infinity"});
     columnar::PropertyType type;
     type.kind = is_float ? columnar::ScalarKind::f64 : columnar::ScalarKind::json;
@@ -341,8 +370,15 @@ class SchemalessRows {
     const Cell& cell = row_.cells[column];
     const HeaderField& field = header_.fields[column];
     const std::optional<columnar::PropertyType>& usual = table_.types[column];
+    const std::string_view text = base::trim_blanks(cell.text);
+    const bool is_amount = usual && usual->shape == columnar::Shape::scalar &&
+                           columnar::is_numeric(usual->kind) &&
+                           evident_amount(text, columns_[column].has_money);
+    if (usual && usual->kind == ScalarKind::date_time && table_.planned.contains(column) &&
+        !take(columnar::canonical_temporal(Value::Tag::kZonedDateTime, text), "a time", out))
+      return std::nullopt;
     if (usual && usual->shape == columnar::Shape::scalar && usual->kind != ScalarKind::u64) {
-      const bool is_number = looks_like_number(base::trim_blanks(cell.text));
+      const bool is_number = is_amount || looks_like_number(text);
       const bool fits =
           usual->kind == ScalarKind::string || columnar::is_numeric(usual->kind) == is_number;
       if (fits && !read_as(column, *usual, out) &&
@@ -354,6 +390,8 @@ class SchemalessRows {
     profile.add(cell, field, columns_[column], row_.line);
     if (profile.is_blank()) return read_as(column, usual.value_or(profile.type()), out);
     const columnar::PropertyType own = profile.type();
+    if (own == columnar::PropertyType() && (is_amount || table_.planned.contains(column)))
+      return misplaced_text(column);
     const bool is_consistent =
         usual && (*usual == own || cell.text.starts_with('[') ||
                   (columnar::is_numeric(usual->kind) && columnar::is_numeric(own.kind)));
@@ -378,6 +416,7 @@ class SchemalessRows {
   const TableHeader& header_;
   const Columns& columns_;
   load::Warnings& warnings_;
+  UnitCheck units_;
   const std::string id_space_;
   const std::string from_space_;
   const std::string to_space_;

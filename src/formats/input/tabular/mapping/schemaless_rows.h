@@ -3,7 +3,6 @@
 // Layer: input. Threads: any, each with its own chunk.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -31,10 +30,12 @@ struct SchemalessTable {
   std::vector<std::optional<columnar::PropertyType>> types;
   /// The columns that the user has made booleans in the plan, so that "yes" is true.
   std::set<std::size_t> declared_booleans;
-  /// The members of JSON objects that the plan has as numbers.
-  std::set<std::size_t> planned_numbers;
-  /// Those that it has as "date" or "datetime", with that word.
-  std::map<std::size_t, std::string> planned_times;
+  /// The columns that hold numbers or times, by the plan or the stored rows, and so take no text.
+  std::set<std::size_t> planned;
+  /// The columns in which the strings of any format are read like the fields of CSV.
+  std::set<std::size_t> converted;
+  /// May be null.
+  Units* units = nullptr;
 };
 
 Status map_schemaless_rows(const schema::Schema& schema, const SchemalessTable& table, Chunk& chunk,

@@ -16,8 +16,8 @@ namespace {
 
 class TypedMapper final : public InputMapper {
  public:
-  TypedMapper(const schema::Schema& schema, const schema::NamedList& plan)
-      : schema_(schema), plan_(plan) {
+  TypedMapper(const schema::Schema& schema, const schema::NamedList& plan, Units* units)
+      : schema_(schema), plan_(plan), units_(units) {
     ids_.is_read_as_key = std::vector<std::atomic<bool>>(schema.node_types().size());
   }
 
@@ -192,6 +192,7 @@ class TypedMapper final : public InputMapper {
     BRAID_ASSIGN(TableHeader parsed, TableHeader::of(chunk, options_, warnings));
     TypedTable table{.file = file_, .header = std::move(parsed), .types = named_, .plan = &plan_};
     if (is_without_foreign_key(table.header, options_)) return table;
+    table.units = units_;
     table.is_export = !chunk.is_json() && !plan_.empty() &&
                       is_exported_table(chunk.columns(), file_, options_, {&schema_, plan_});
     BRAID_TRY(choose_type(table));
@@ -234,6 +235,7 @@ class TypedMapper final : public InputMapper {
 
   const schema::Schema& schema_;
   const schema::NamedList& plan_;
+  Units* units_;
   ImportIds ids_;
   InputOptions options_;
   std::string file_;
@@ -246,8 +248,8 @@ class TypedMapper final : public InputMapper {
 }  // namespace
 
 std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema,
-                                               const schema::NamedList& plan) {
-  return std::make_unique<TypedMapper>(schema, plan);
+                                               const schema::NamedList& plan, Units* units) {
+  return std::make_unique<TypedMapper>(schema, plan, units);
 }
 
 }  // namespace braid::tabular

@@ -20,7 +20,9 @@
 #include "formats/input/tabular/mapping/endpoints.h"
 #include "formats/input/tabular/mapping/frame_columns.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/units.h"
 #include "storage/schema/default_value.h"
 
 namespace braid::tabular {
@@ -35,7 +37,8 @@ class TypedRows {
         header_(table.header),
         ids_(ids),
         columns_(columns),
-        warnings_(warnings) {}
+        warnings_(warnings),
+        units_(table.units) {}
 
   Status run(Chunk& chunk, const MappedRows& out) {
     for (bool is_first = true;; is_first = false) {
@@ -158,10 +161,15 @@ class TypedRows {
     return true;
   }
 
+  PropertyName name_of(std::size_t property) const {
+    return {out_.is_edge, out_.type().name, out_.type().properties[property].name};
+  }
+
   bool keeps_cells(const table::CellColumn& cells, std::size_t property) const {
     const columnar::PropertyType& type = out_.type().properties[property].type;
     if (target_->guesses[property] == schema::Guess::kEmpty ||
-        (cells.has_nulls() && !type.nullable) || cells.text_bytes() > columnar::kValueBytesMax)
+        units_.is_percentage(name_of(property)) || (cells.has_nulls() && !type.nullable) ||
+        cells.text_bytes() > columnar::kValueBytesMax)
       return false;
     for (std::size_t i = 0; cells.kind() == table::CellKind::kText && i < cells.size(); ++i) {
       if (cells.text(i) == "\\N") return false;
@@ -225,6 +233,7 @@ class TypedRows {
     target_->binding = ColumnBinding::of(header_, type, out_.is_edge);
     const ColumnBinding& binding = target_->binding;
     warn_of_skipped_index();
+    warn_of_points();
     const auto* const plan = schema::find_plan(*table_.plan, out_.is_edge, type.name);
     for (std::size_t i = 0; i < type.properties.size(); ++i)
       target_->guesses.push_back(schema::guess_of(plan, type, i));
@@ -258,6 +267,18 @@ class TypedRows {
            .message = "skipped a data frame's index, for which " + out_.type().name +
                       " has no property; load it with <rename>, or confirm with <skip_column>"_refs,
            .column = field.column});
+    }
+  }
+
+  void warn_of_points() {
+    for (const auto& [column, property] : target_->binding.assignments) {
+      const HeaderField& field = header_.fields[column];
+      if (field.declared != "point" || field.is_requested) continue;
+      warnings_.add({.kind = "stored_as_text",
+                     .message = "the points were stored as text, because only a schemaless graph "
+                                "has points; confirm with " +
+                                retype_hint(field.column, field.name, "string"),
+                     .column = field.column});
     }
   }
 
@@ -315,7 +336,9 @@ class TypedRows {
       if (binding.has_aliases && assigned(index) != nullptr)
         return fatal(binding.unknown_column(header_.fields[column], false));
       if (target_->guesses[index] == schema::Guess::kEmpty) add_first_value(column, index);
-      if (assign_plain(cell, property.type, index)) continue;
+      const bool has_unit = columnar::is_numeric(property.type.kind) && units_.applies_to(cell) &&
+                            (!table_.is_export || may_be_amount(cell.text));
+      if (!has_unit && assign_plain(cell, property.type, index)) continue;
       auto& [position, value] = out_.assigned.emplace_back();
       position = index;
       // Parquet and Arrow hold a document as its text.
@@ -333,6 +356,12 @@ class TypedRows {
       } else if (!problem && target_->may_be_inferred) {
         warn_of_leading_zero(column, property);
       }
+      if (!problem && has_unit) {
+        const HeaderField& field = header_.fields[column];
+        problem =
+            units_.check(column, name_of(index), field, cell, value,
+                         target_->guesses[index] == schema::Guess::kType && field.declared.empty());
+      }
       if (problem) return fault_at(column, *problem);
     }
     return std::nullopt;
@@ -345,7 +374,9 @@ class TypedRows {
     if (!problem) {
       if (!keeps_cell(cell, field, columns_[column], property.type, value))
         problem = misfit_problem(out_.type().name + '.' + property.name, property.type);
-    } else if (needs_wider_type(cell, field, columns_[column], property.type)) {
+    } else if (columns_[column].values.unit.empty()
+                   ? needs_wider_type(cell, field, columns_[column], property.type)
+                   : columnar::is_integer(property.type.kind)) {
       problem->remedy = "pass <infer> to widen the type"_refs +
                         (problem->remedy.empty() ? "" : ", or " + problem->remedy);
     }
@@ -474,6 +505,7 @@ class TypedRows {
   ImportIds& ids_;
   const Columns& columns_;
   load::Warnings& warnings_;
+  UnitCheck units_;
   std::map<const schema::RecordType*, Target> targets_;
   std::map<std::string, const schema::NodeType*> label_types_;
   std::map<const schema::Property*, FirstValues> first_values_;

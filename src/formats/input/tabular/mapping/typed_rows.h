@@ -44,6 +44,8 @@ struct TypedTable {
   const schema::NamedList* plan = nullptr;
   /// Its cells have the types of the schema, whatever they look like.
   bool is_export = false;
+  /// May be null.
+  Units* units = nullptr;
 };
 
 Status map_typed_rows(const schema::Schema& schema, const TypedTable& table, ImportIds& ids,
