@@ -18,8 +18,9 @@
 #include "engine/statements/compiled_query.h"
 #include "engine/statements/pattern_probes.h"
 #include "query/lang/cypher/compile.h"
-#include "query/lang/cypher/warnings.h"
+#include "query/lang/cypher/scope.h"
 #include "query/plan/analysis.h"
+#include "query/plan/comparison_watch.h"
 #include "query/runtime/execution.h"
 #include "query/runtime/planning.h"
 
@@ -166,7 +167,7 @@ class AnswerProber {
     if (families_of(held) == 0 || (held & wanted) != 0) return std::string();
     BRAID_ASSIGN(const bool can_match, holds_any(property, wanted));
     if (can_match) return std::string();
-    return fmt::format("{}: {}", probed_property_text(property), cypher::mismatch_of(held, given));
+    return fmt::format("{}: {}", probed_property_text(property), algebra::mismatch_of(held, given));
   }
 
   Result<std::string> probe(const ProbedProperty& left, const ProbedProperty& right) const {
@@ -182,7 +183,7 @@ class AnswerProber {
                                               value_of(left), only->test)));
     if (of_others != 0) return std::string();
     return fmt::format("{} and {}: {}", probed_property_text(left), probed_property_text(right),
-                       cypher::mismatch_of(of_left, of_right));
+                       algebra::mismatch_of(of_left, of_right));
   }
 
   Result<bool> holds_any(const ProbedProperty& property, functions::TypeSet types) const {

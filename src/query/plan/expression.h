@@ -18,6 +18,7 @@ namespace braid::algebra {
 using Slot = std::uint32_t;
 using Slots = std::vector<Slot>;
 
+struct ComparisonWatch;
 struct Operator;
 /// A sequence of operators (relation.h).
 using Relation = std::vector<Operator>;
@@ -101,6 +102,9 @@ struct Expression {
   std::shared_ptr<const Relation> relation = {};
   /// Added to errors that have no position yet, unless its length is 0.
   SourceSpan span = {};
+  /// Of an operand of a comparison: the checks of its values (comparison_watch.h), and its side.
+  std::shared_ptr<const ComparisonWatch> watch = {};
+  std::uint8_t watched_side = 0;
 
   /// Whether a `compare` or `in_list` takes a datetime without a zone as UTC: `value` is then true.
   bool assumes_utc() const { return !value.is_null(); }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "query/datum/kernel.h"
+#include "query/plan/analysis.h"
 #include "query/runtime/graph/staging.h"
 
 namespace braid::runtime {
@@ -60,7 +61,9 @@ Execution::Execution(const algebra::Statement& plan, Source source, Request requ
     : plan_(plan),
       context_(std::move(source), std::move(request), plan),
       pipeline_(context_, plan.relation, /*runs_once=*/true),
-      result_memory_(context_.budget) {
+      result_memory_(context_.budget),
+      are_parameters_fit_(context_.evaluator.check_parameters(plan.relation)) {
+  if (context_.writer && algebra::writes(plan.relation)) context_.evaluator.watch_comparisons();
   pipeline_.start({1});
   if (context_.request.has_bolt_results && context_.request.limits.time_ms != 0)
     skipped_until_ns_ = context_.request.clock.steady_ns();
@@ -90,6 +93,7 @@ void Execution::note_failure(const Error& error) {
 }
 
 Status Execution::read_batches(const BatchReader& read) {
+  BRAID_TRY(are_parameters_fit_);
   Status done = read(plan_, context_, pipeline_);
   if (!done && pipeline_.restart_after(done.error())) done = read(plan_, context_, pipeline_);
   BRAID_TRY(context_.graph.damage());
@@ -140,6 +144,7 @@ Status Execution::fetch(Rows& out) {
 }
 
 Status Execution::fetch_or_restart(Rows& out) {
+  BRAID_TRY(are_parameters_fit_);
   Status fetched = fetch(out);
   BRAID_TRY(context_.graph.damage());
   if (fetched || has_returned_rows_ || !pipeline_.restart_after(fetched.error())) return fetched;
@@ -175,6 +180,7 @@ Result<Rows> Execution::collect() {
 
 Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder,
                                                const env::Crew& crew) {
+  BRAID_TRY(context_.evaluator.check_comparisons());
   if (context_.writer) BRAID_TRY(context_.writer->check_deleted_nodes());
   auto staged = stage_changes(context_.graph, std::move(builder), crew);
   BRAID_TRY(context_.graph.damage());

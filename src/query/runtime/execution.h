@@ -33,7 +33,8 @@ class Execution {
   /// Instead of next(), for a reader that builds no rows. `read` takes all batches. It is called
   /// again if the execution starts anew in order to spill.
   Status read_batches(const BatchReader& read);
-  /// What a writing statement changes. Requires: all rows have been read.
+  /// What a writing statement changes. Requires: all rows have been read. `type_error` if one of
+  /// its comparisons can never match.
   Result<table::BuiltChanges> changes(table::MutationBuilder builder, const env::Crew& crew = {});
 
   /// The plan with the rows that each operator has returned. Requires: Request::wants_profile.
@@ -64,6 +65,8 @@ class Execution {
   /// The budget already leaves out the time up to here. Unset if all time counts.
   std::optional<std::int64_t> skipped_until_ns_;
   datum::Reservation result_memory_;
+  /// Evaluator::check_parameters().
+  Status are_parameters_fit_;
 };
 
 }  // namespace braid::runtime

@@ -68,6 +68,7 @@ Status run_inner(Context& context, const algebra::Statement& plan,
         .with("remedy", "write the inner statements inside CALL { }");
   }
   const InnerFrame frame(context, plan, parameters);
+  BRAID_TRY(context.evaluator.check_parameters(plan.relation));
   Pipeline pipeline(context, plan.relation);
   pipeline.start({1});
   while (true) {

@@ -318,6 +318,8 @@ Result<Counters> apply_writes(const std::shared_ptr<const algebra::TableWrites>&
   Context context({image, views, inputs.indexes}, std::move(request), settings);
   for (const TableWrite& write : writes->writes) {
     BRAID_TRY(context.budget.poll());
+    if (!write.conditions.empty())
+      BRAID_TRY(context.evaluator.check_parameters({{algebra::Filter{write.conditions}}}));
     WriteRun run(write, inputs.parameters, context, builder);
     if (write.kind == TableWrite::Kind::insert) {
       BRAID_TRY(run.insert(inputs.fresh_ids[write.ordinal]));

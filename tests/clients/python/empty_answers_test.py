@@ -70,8 +70,8 @@ class BothKinds:
                              ("MATCH (c:Customer), (o:Order) WHERE c.id = o.buyer RETURN c", None),
                              ("UNWIND $rows AS r MATCH (c:Customer {id: r.id}) RETURN c",
                               {"rows": [{"id": "7"}, {"id": "8"}]})]:
-            self.check(text, TYPES, params)
-        self.check("MATCH (c:Customer) WHERE c.id CONTAINS '7' RETURN c", "never matches")
+            self.check_types(text, TYPES, params)
+        self.check_types("MATCH (c:Customer) WHERE c.id CONTAINS '7' RETURN c", "never matches")
         for text in ["MATCH (o:Order {id: 99})-[:By]->(:Customer) RETURN o",
                      "MATCH (:Customer {id: 8})-[:Knows]->(c:Customer) RETURN c",
                      "MATCH (:Customer {id: 8})-[:By]-(o:Order) RETURN o",
@@ -92,7 +92,6 @@ class BothKinds:
     def test_writes_that_match_nothing_and_transactions(self):
         write = "MATCH (c:Customer)-[:By]->(:Order) SET c.name = 'x'"
         self.check(write, ARROW, run=self.graph.mutate)
-        self.check("MATCH (c:Customer {id: $id}) DELETE c", TYPES, {"id": "7"}, self.graph.mutate)
         read = "MATCH (c:Customer)-[:By]->(:Order) RETURN c"
         self.check(read, ARROW, run=self.graph.execute)
         with self.graph.transaction() as transaction:
@@ -103,6 +102,10 @@ class BothKinds:
 class Typed(BothKinds, FolderCase):
     schema = TYPED
 
+    def check_types(self, text, expected, params=None):
+        with self.assertRaisesRegex(braid.TypeCheckError, expected):
+            self.graph.query(text, params)
+
     def test_an_edge_type_that_joins_other_types(self):
         self.check("MATCH (p:Part)-[:By]-(:Customer) RETURN p",
                    "it has (:Order)-[:By]->(:Customer)")
@@ -110,6 +113,7 @@ class Typed(BothKinds, FolderCase):
 
 class Schemaless(BothKinds, FolderCase):
     schema = None
+    check_types = BothKinds.check
 
     def test_an_element_without_a_label_or_type_is_named_in_words(self):
         self.check("MATCH (n) WHERE n.id = '7' RETURN n", "the property `id` of the nodes: ")

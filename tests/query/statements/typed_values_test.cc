@@ -68,7 +68,7 @@ TEST(TypedComparisons, DatesAndInstantsCompareInUtc) {
     }
     ASSERT_GOOD(graph.optimize({}));
   }
-  EXPECT_EQ(run(graph, "MATCH (s:Sale) WHERE s.day = '2024-03-05' RETURN s.k"), "type_error");
+  EXPECT_EQ(run(graph, "MATCH (s:Sale) WHERE s.day = '2024-03-05' RETURN s.k"), "[1]");
 }
 
 TEST(TypedComparisons, TheTypeOfAnEdgeHasTheSpellingsOfAPattern) {
@@ -80,7 +80,7 @@ TEST(TypedComparisons, TheTypeOfAnEdgeHasTheSpellingsOfAPattern) {
             R"(["FollowsUp",true,false,true,true,1])");
 }
 
-TEST(TypedComparisons, OneThatNeverMatchesWarnsAndRuns) {
+TEST(TypedComparisons, OneThatNeverMatchesIsRefused) {
   const Value row(Value::Object{{"k"}, {"1"}});
   const Parameters given{{"text", "1"},
                          {"noon", naive("2024-03-05T12:00")},
@@ -110,26 +110,19 @@ TEST(TypedComparisons, OneThatNeverMatchesWarnsAndRuns) {
                                  "EXISTS { ()-[r]->() WHERE type(r) = 'Follows' }",
                                  "EXISTS { ()-[r]->() WHERE type(r) STARTS WITH 'FOLLOWS_' }"}) {
     const std::string text = "MATCH (s:Sale)\nWHERE " + test + " RETURN count(*)";
-    EXPECT_EQ(run(graph, text, given), "[0]") << test;
-    const std::vector<std::string> warnings = warnings_of(graph, text, given);
-    ASSERT_EQ(warnings.size(), 1U) << test;
-    EXPECT_TRUE(warnings[0].starts_with("line 2, column ")) << warnings[0];
+    EXPECT_EQ(run(graph, text, given), "type_error") << test;
   }
-  EXPECT_EQ(mutation_warnings(graph, "MATCH (s:Sale) WHERE s.k <> $text DELETE s", given,
-                              in_cypher<MutateOptions>())
-                .size(),
-            1U);
+  EXPECT_EQ(run(graph, "MATCH (s:Sale) WHERE s.k <> $text DETACH DELETE s", given), "type_error");
 }
 
-TEST(TypedComparisons, OneThatCanMatchDoesNotWarn) {
+TEST(TypedComparisons, OneThatCanMatchRuns) {
   const Parameters given{{"pairs", Value::List{Value(Value::List{1, "a"})}}, {"none", Value()}};
-  const Graph graph = two_sales();
+  Graph graph = two_sales();
   for (const std::string test :
        {"s.k = 1.0", "s.price > s.k", "s.k IN []", "s.k = null", "s.k = $none", "s.extra = 1",
         "s.state > 'a'", "s.state IN ['open', null]", "s.days = []", "s.at.year = 2024", "1 = 'a'",
         "any(p IN $pairs WHERE s.k = p[0] AND s.name = p[1])", "'Sale' IN labels(s)"}) {
-    EXPECT_EQ(warnings_of(graph, "MATCH (s:Sale) WHERE " + test + " RETURN 1", given),
-              std::vector<std::string>())
+    EXPECT_EQ(run(graph, "MATCH (s:Sale) WHERE " + test + " RETURN count(*) >= 0", given), "[true]")
         << test;
   }
 }
@@ -154,7 +147,7 @@ TEST(StoredTimes, AreCutToMillisecondsInUtcAndFoundAgain) {
     ASSERT_EQ(run(graph, "MERGE (:Sale {k: 1, at: $t}) MERGE (:Sale {k: 1, at: $t})", given), "");
     ASSERT_GOOD(graph.mutate("query q($t: DateTime) { insert Sale { k: 2, at: $t } }", given));
     EXPECT_EQ(
-        run(graph, "MATCH (s:Sale) WHERE s.at = $t AND s.at < $t RETURN s.at, count(*)", given),
+        run(graph, "MATCH (s:Sale) WHERE s.at = $t AND s.at >= $t RETURN s.at, count(*)", given),
         "[\"" + stored + "\",2]");
   }
 }

@@ -79,7 +79,7 @@ Result<RowCondition> RowCondition::compile(const RowPolicy::Rule& rule,
 }
 
 Status RowCondition::parse(const RowPolicy::Rule& rule, const schema::Schema& schema) {
-  auto compiled = cypher::compile(rule_statement(rule, type_), schema);
+  auto compiled = cypher::compile_rule(rule_statement(rule, type_), schema);
   if (!compiled)
     return in_row_condition(compiled.error(), rule_prefix(type_).size(), rule.condition.size());
   statement_ = *std::move(compiled);

@@ -64,9 +64,12 @@ PassedRows::Row with_slots(const PassedRows::Row& row, const algebra::Slots& fro
 
 Status read_passed_rows(const algebra::Statement& plan, runtime::Context& context,
                         runtime::Pipeline& pipeline, const PassedRowSink& sink) {
+  // A part that only reads still selects the rows that later parts change.
+  context.evaluator.watch_comparisons();
   for (;;) {
     BRAID_TRY(context.budget.poll());
     BRAID_ASSIGN(const runtime::Batch batch, pipeline.next());
+    BRAID_TRY(context.evaluator.check_comparisons());
     if (batch.size == 0) return Unit{};
     for (std::size_t i = 0; i < batch.size && !plan.outputs.empty(); ++i) {
       PassedRows::Row row;
@@ -174,6 +177,8 @@ class BatchedStatement {
     BRAID_ASSIGN(const auto whole, queries_of(core_).compile(query_, head->catalog()));
     if (!whole->statement().outputs.empty()) BRAID_TRY(head->check(Action::kRead));
     BRAID_ASSIGN(request_.parameters, whole->bind(parameters_));
+    BRAID_TRY(runtime::Context(head->source(), request_, whole->statement())
+                  .evaluator.check_parameters(whole->statement().relation));
     serve_load_csv(request_, core_.options().open, options_.caller.get());
     erased_at_ = head->root().layers->erased_at();
     parts_ = algebra::split_into_batches(whole->statement());

@@ -75,6 +75,17 @@ Value::List describe_columns(const Table& described) {
   return columns;
 }
 
+/// The first columns of a type's table are its properties.
+Value::List words_of_columns(const Table& described) {
+  Value::List all;
+  if (described.type == nullptr || described.label) return all;
+  for (const schema::Property& property : described.type->properties) {
+    const auto& words = property.type.enum_values;
+    all.emplace_back(Value::List(words.begin(), words.end()));
+  }
+  return all;
+}
+
 Result<Table> decode_definition(std::string_view bytes) {
   BRAID_ASSIGN(const Message stored, braid::sql::decode(bytes));
   Table made{field(stored, "name")};
@@ -203,7 +214,8 @@ Value::List describe_tables(const std::vector<Table>& tables) {
                      // The times of a label are not cut to milliseconds.
                      {"is_of_graph", each.type != nullptr && !each.label},
                      {"is_schemaless", each.type != nullptr && each.type->is_schemaless},
-                     {"columns", describe_columns(each)}}));
+                     {"columns", describe_columns(each)},
+                     {"words", words_of_columns(each)}}));
   }
   return all;
 }

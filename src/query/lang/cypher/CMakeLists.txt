@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(cypher DEPS util env value schema datum plan LIBS fmt::fmt)
+braid_layer(cypher DEPS util env temporal value schema datum plan LIBS fmt::fmt)

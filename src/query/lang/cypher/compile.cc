@@ -54,6 +54,20 @@ Status check_nestable(const SyntaxTree& tree, bool may_write) {
   return Unit{};
 }
 
+Result<algebra::Statement> lower_matchable(Lowerer lowerer, const SyntaxTree& tree,
+                                           const Surroundings& surroundings) {
+  Result<algebra::Statement> statement = lowerer.lower_statement(tree, surroundings);
+  if (statement && !lowerer.problems().empty()) return lowerer.problems().front();
+  return statement;
+}
+
+Result<algebra::Statement> lower_text(std::string_view text, Lowerer& lowerer) {
+  BRAID_ASSIGN(std::vector<Token> tokens, tokenize(text));
+  SyntaxTree tree;
+  BRAID_TRY(Parser(text, std::move(tokens), tree).parse_statement());
+  return lowerer.lower_statement(tree);
+}
+
 }  // namespace
 
 Result<algebra::Statement> compile(std::string_view text, const schema::Schema& schema,
@@ -63,7 +77,12 @@ Result<algebra::Statement> compile(std::string_view text, const schema::Schema& 
   quote_registered_calls(tokens, procedures);
   SyntaxTree tree;
   BRAID_TRY(Parser(text, std::move(tokens), tree).parse_statement());
-  return Lowerer(schema, procedures, built_ins).lower_statement(tree);
+  return lower_matchable(Lowerer(schema, procedures, built_ins), tree, {});
+}
+
+Result<algebra::Statement> compile_rule(std::string_view text, const schema::Schema& schema) {
+  Lowerer lowerer(schema, {}, {});
+  return lower_text(text, lowerer);
 }
 
 Result<algebra::Statement> compile_inner(std::string_view text, const schema::Schema& schema,
@@ -75,7 +94,7 @@ Result<algebra::Statement> compile_inner(std::string_view text, const schema::Sc
   BRAID_TRY(check_nestable(tree, surroundings.may_write));
   tree.has_integer_ids = tree.has_integer_ids || surroundings.has_integer_ids;
   BRAID_ASSIGN(algebra::Statement statement,
-               Lowerer(schema, {}, built_ins).lower_statement(tree, surroundings));
+               lower_matchable(Lowerer(schema, {}, built_ins), tree, surroundings));
   // The signatures of procedures decide, whatever their names suggest.
   const auto own = std::span(statement.relation)
                        .first(statement.relation.size() - (surroundings.is_in_write ? 1U : 0U));
@@ -85,12 +104,11 @@ Result<algebra::Statement> compile_inner(std::string_view text, const schema::Sc
 }
 
 Result<std::vector<std::string>> problems_of(std::string_view text, const schema::Schema& schema) {
-  BRAID_ASSIGN(std::vector<Token> tokens, tokenize(text));
-  SyntaxTree tree;
-  BRAID_TRY(Parser(text, std::move(tokens), tree).parse_statement());
   Lowerer lowerer(schema, {}, {});
-  BRAID_TRY(lowerer.lower_statement(tree));
-  return lowerer.warnings().problems();
+  BRAID_TRY(lower_text(text, lowerer));
+  std::vector<std::string> problems;
+  for (const Error& problem : lowerer.problems()) problems.push_back(problem.message());
+  return problems;
 }
 
 }  // namespace braid::cypher

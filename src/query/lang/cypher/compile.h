@@ -21,6 +21,9 @@ Result<algebra::Statement> compile(
     std::span<const std::shared_ptr<const Procedure>> procedures = {},
     algebra::ListProcedures built_ins = nullptr);
 
+/// The same, but it accepts comparisons that can never match. problems_of() lists them.
+Result<algebra::Statement> compile_rule(std::string_view text, const schema::Schema& schema);
+
 /// What the statement that calls `apoc.cypher.*` passes to the inner statement.
 struct Surroundings {
   /// The parameters that are also variables.

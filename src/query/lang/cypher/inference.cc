@@ -94,7 +94,7 @@ StaticType result_type(std::string_view name, TypeSet declared,
 
 StaticType member_type(const schema::Schema& schema, const StaticType& owner,
                        std::string_view name) {
-  if (owner.inferred.source != nullptr) return owner.part(datum::Datum::string(std::string(name)));
+  if (owner.inferred.source != nullptr) return owner.part();
   if (!is_only(owner.known(), kTemporal)) return property_type(schema, owner, name);
   return {.inferred = {base::is_one_of(name, {"timezone", "offset"}) ? kString : kInteger, 0,
                        owner.inferred.is_declared}};

@@ -188,7 +188,7 @@ Typed Lowerer::lower_access(const Term& term, const Scope& scope) {
   Typed owner = lower(*term.operands[0], scope);
   if (term.kind == Term::Kind::subscript) {
     const datum::Datum& key = term.operands[1]->value;
-    StaticType type = owner.type.part(key);
+    StaticType type = owner.type.part();
     if (key.is_null()) type.inferred.source.reset();
     if (key.is(datum::Type::string) && owner.type.types != kList)
       type = member_type(schema_, owner.type, key.text()).lenient();
@@ -225,9 +225,10 @@ Typed Lowerer::lower_predicate(Expression::Kind kind, const Term& term, const Sc
     const bool may_be_single = schema_.is_schemaless() && right.type.known() != kList &&
                                right.type.inferred.source == nullptr;
     if (may_be_single) right.value = as_list(std::move(right.value));
-    return {compared(std::move(left), std::move(right), std::nullopt, term.span), {kBoolean}};
+    return {comparisons_.compare(std::move(left), std::move(right), std::nullopt, term.span),
+            {kBoolean}};
   }
-  expect_texts(left, right, /*is_pattern=*/false, term.span);
+  comparisons_.expect_texts(left, right, /*is_pattern=*/false, term.span);
   return {algebra::binary(kind, std::move(left.value), std::move(right.value)), {kBoolean}};
 }
 
@@ -244,7 +245,8 @@ Typed Lowerer::lower_comparison(const Term& term, const Scope& scope) {
     }
     Typed first = std::exchange(left, is_shared ? right : Typed());
     const datum::Comparison comparison = comparison_of(term.names[index]);
-    chain.operands.push_back(compared(std::move(first), std::move(right), comparison, term.span));
+    chain.operands.push_back(
+        comparisons_.compare(std::move(first), std::move(right), comparison, term.span));
   }
   if (chain.operands.size() == 1) return {std::move(chain.operands[0]), {kBoolean}};
   for (algebra::Binding& binding : shared)

@@ -138,7 +138,7 @@ StaticType Lowerer::lower_arguments(const Term& term, const functions::Definitio
                                            : lower_as(operand, wanted, cited(term.name), scope));
   }
   if (term.name == "ends with" || term.name == "contains" || term.name == "=~")
-    expect_texts(arguments[0], arguments[1], term.name == "=~", term.span);
+    comparisons_.expect_texts(arguments[0], arguments[1], term.name == "=~", term.span);
   std::vector<StaticType> types;
   for (Typed& argument : arguments) {
     out.push_back(std::move(argument.value));

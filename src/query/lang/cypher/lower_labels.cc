@@ -34,7 +34,8 @@ DynamicNames as_edge_types(const DynamicNames& names, bool needs_all,
 
 /// Adds `element.name = map.name` for each name, with the value in the form that is stored.
 void require_properties(Slot element, TypeSet owner, Slot map, const DynamicNames& names,
-                        const schema::Schema& schema, algebra::Match& match) {
+                        SourceSpan span, bool is_merge, const schema::Schema& schema,
+                        algebra::Match& match) {
   std::deque<Term> terms;
   Term labels{owner == kNode ? Term::Kind::all_of : Term::Kind::any_of};
   const auto add = [&](Slot slot, const DynamicNames& known) {
@@ -45,14 +46,11 @@ void require_properties(Slot element, TypeSet owner, Slot map, const DynamicName
   for (const algebra::NodePattern& node : match.nodes) add(node.slot, node.labels);
   for (const algebra::EdgePattern& edge : match.edges) add(edge.slot, edge.types);
   const StaticType type{owner, kAnyType, terms.empty() ? nullptr : &labels};
+  Comparisons comparisons(schema);
   for (const std::string& name : names) {
-    Expression value = algebra::property(algebra::slot_value(map), name);
-    const Conversion conversion{.kind = property_type(schema, type, name).inferred.stored,
-                                .reads_text = true};
-    if (conversion.changes(kAnyType)) value = conversion.of(std::move(value));
-    match.conditions.push_back(
-        algebra::compare(datum::Comparison::equal,
-                         algebra::property(algebra::slot_value(element), name), std::move(value)));
+    match.conditions.push_back(comparisons.has_property(
+        {element, type}, name, {algebra::property(algebra::slot_value(map), name)}, span,
+        is_merge));
   }
 }
 
@@ -172,10 +170,11 @@ bool MatchLowerer::add_dynamic_properties(const ElementSyntax& element, const Va
   Expression value = lowerer_.written_properties(*map, variable.type, scope_);
   if (!pending_.own_slots(value).empty()) return false;
   const Slot values = add_input(std::move(value));
-  const auto add = [slot = variable.slot, owner = variable.type.types, values](
-                       const DynamicNames& names, const schema::Schema& schema,
-                       algebra::Match& match) {
-    require_properties(slot, owner, values, names, schema, match);
+  const auto add = [slot = variable.slot, owner = variable.type.types, values, span = map->span,
+                    is_merge = clause_.kind == Clause::Kind::merge](const DynamicNames& names,
+                                                                    const schema::Schema& schema,
+                                                                    algebra::Match& match) {
+    require_properties(slot, owner, values, names, span, is_merge, schema, match);
   };
   dynamic_parts_.push_back(
       {add_input(algebra::unary(Expression::Kind::keys, algebra::slot_value(values))), add});

@@ -299,10 +299,18 @@ void MatchLowerer::add_condition(Expression condition) {
 }
 
 void MatchLowerer::add_where(const Term* where) {
+  const auto is_own = [this](Slot slot) { return slot >= pending_.first && slot < pending_.end; };
+  for (const Term* conjunct : flatten(where, Term::Kind::all_of)) {
+    if (conjunct->kind != Term::Kind::label_test ||
+        conjunct->operands[0]->kind != Term::Kind::variable)
+      continue;
+    const auto tested = scope_.variables.find(conjunct->operands[0]->name);
+    if (tested != scope_.variables.end() && is_own(tested->second.slot))
+      tested->second.type.inferred.labels = conjunct->operands[1];
+  }
   for (const Term* conjunct : flatten(where, Term::Kind::all_of)) {
     const std::size_t first_read = lowerer_.reads_.size();
     Expression condition = lowerer_.lower_condition(*conjunct, scope_);
-    const auto is_own = [this](Slot slot) { return slot >= pending_.first && slot < pending_.end; };
     if (conjunct->kind == Term::Kind::reduce && conjunct->name == "allreduce" &&
         conjunct->operands[0]->depth <= 2 &&
         std::ranges::count_if(std::span(lowerer_.reads_).subspan(first_read), is_own) == 1) {
@@ -386,15 +394,8 @@ void MatchLowerer::lower_filters(const ElementSyntax& element, const Variable& v
     const std::string& name = map->names[index];
     const Term& value = *map->operands[index];
     lowerer_.check(check_property(lowerer_.schema_, variable.type, name, map->span));
-    Typed actual{algebra::property(algebra::slot_value(variable.slot), name),
-                 property_type(lowerer_.schema_, variable.type, name)};
-    Typed wanted = lowerer_.lower(value, scope);
-    // MERGE stores it in this property, wherever it comes from.
-    wanted.type.inferred.stored.reset();
-    Expression test = lowerer_.compared(std::move(actual), std::move(wanted),
-                                        datum::Comparison::equal, value.span);
-    test.span = value.span;
-    sink(std::move(test));
+    sink(lowerer_.comparisons_.has_property(variable, name, lowerer_.lower(value, scope),
+                                            value.span, clause_.kind == Clause::Kind::merge));
   }
   for (const Term* conjunct : flatten(element.where, Term::Kind::all_of))
     sink(lowerer_.lower_condition(*conjunct, scope));

@@ -64,12 +64,6 @@ Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree,
     if (reads_ids_) guard_ids(statement_, schema_);
     if (has_match_) order_matches(statement_, schema_, parameter_slots_);
   }
-  if (!warnings_.is_empty()) {
-    statement_.warnings = [warnings = std::make_shared<const Warnings>(warnings_)](
-                              const ParameterValues& given, std::uint32_t added_lines) {
-      return warnings->find(given, added_lines);
-    };
-  }
   return std::move(statement_);
 }
 

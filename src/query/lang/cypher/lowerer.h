@@ -14,11 +14,11 @@
 #include <utility>
 #include <vector>
 
+#include "query/lang/cypher/comparisons.h"
 #include "query/lang/cypher/compile.h"
 #include "query/lang/cypher/errors.h"
 #include "query/lang/cypher/schema_names.h"
 #include "query/lang/cypher/scope.h"
-#include "query/lang/cypher/warnings.h"
 #include "query/plan/analysis.h"
 
 namespace braid::cypher {
@@ -26,11 +26,6 @@ namespace braid::cypher {
 using algebra::Expression;
 using algebra::Relation;
 using algebra::Slot;
-
-struct Typed {
-  Expression value = {};
-  StaticType type = {};
-};
 
 struct ResultColumn {
   std::string name;
@@ -69,7 +64,8 @@ class Lowerer {
 
   Result<algebra::Statement> lower_statement(const SyntaxTree& tree,
                                              const Surroundings& surroundings = {});
-  const Warnings& warnings() const { return warnings_; }
+  /// lower_statement() does not fail for these.
+  const std::vector<Error>& problems() const { return comparisons_.problems(); }
 
   /// The functions and procedures that are lowered without a definition or signature.
   static std::vector<std::string_view> intrinsic_function_names();
@@ -236,19 +232,6 @@ class Lowerer {
   /// Turns the lowered reduce() of the first three operands into allReduce().
   Typed lower_all_reduce(const Term& term, Expression reduction, Scope& inner);
 
-  // lower_operands.cc
-  /// Converts the operands of a comparison in a typed graph (stored_form.h), and prepares warnings
-  /// for those that cannot be. `comparison`: nothing for IN.
-  void align_operands(Typed& left, Typed& right, std::optional<datum::Comparison> comparison,
-                      SourceSpan span);
-  /// The comparison of the aligned operands.
-  Expression compared(Typed left, Typed right, std::optional<datum::Comparison> comparison,
-                      SourceSpan span);
-  /// For STARTS WITH and its relatives.
-  void expect_texts(const Typed& left, const Typed& right, bool is_pattern, SourceSpan span);
-  /// `type`: that of the value, or with Expectation::is_list that of its elements.
-  void expect(Expectation expectation, const Expression& value, const StaticType& type);
-
   // lower_function.cc
   Typed lower_call(const Term& term, const Scope& scope);
   Typed lower_intrinsic(const Term& term, const Scope& scope);
@@ -285,7 +268,7 @@ class Lowerer {
   Variable case_subject_;
   /// The variables that hold a part of a parameter, and so no node or relationship.
   algebra::SlotSet parameter_slots_;
-  Warnings warnings_;
+  Comparisons comparisons_{schema_};
   bool has_match_ = false;
   bool has_import_ = false;
   bool reads_ids_ = false;

@@ -71,6 +71,22 @@ StaticType type_of(const schema::Property& property) {
   return is_list ? out.list() : out;
 }
 
+StaticType schemaless_property(TypeSet owners, const Term* labels, std::string_view name) {
+  auto origins = std::make_shared<std::vector<algebra::StoredOrigin>>();
+  Terms choices = flatten(labels, Term::Kind::any_of);
+  if (choices.empty()) choices.push_back(nullptr);
+  for (const TypeSet owner : {kNode, kEdge}) {
+    if ((owners & owner) == 0) continue;
+    for (const Term* const choice : choices) {
+      origins->push_back({owner == kEdge, {}, std::string(name)});
+      for (const Term* const label : flatten(choice, Term::Kind::all_of)) {
+        if (label->kind == Term::Kind::label) origins->back().labels.push_back(label->name);
+      }
+    }
+  }
+  return {.inferred = {.origins = std::move(origins)}};
+}
+
 Error unknown_name(std::string_view reason, const std::string& message, std::string_view name,
                    const NameSet& known, SourceSpan span) {
   const std::string similar = base::did_you_mean(name, known, std::identity{}, base::cypher_name);
@@ -117,10 +133,11 @@ StaticType label_type(const schema::Schema& schema, TypeSet owner) {
 
 StaticType property_type(const schema::Schema& schema, const StaticType& owner,
                          std::string_view name) {
-  if (schema.is_schemaless() || (owner.known() & ~(kNode | kEdge)) != 0) return {};
+  if ((owner.known() & ~(kNode | kEdge)) != 0) return {};
+  const Term* const labels = owner.labels != nullptr ? owner.labels : owner.inferred.labels;
+  if (schema.is_schemaless()) return schemaless_property(owner.known(), labels, name);
   StaticType out = null_type();
-  for (const schema::RecordType* type :
-       possible_types(schema, {owner.known(), kAnyType, owner.labels})) {
+  for (const schema::RecordType* type : possible_types(schema, {owner.known(), kAnyType, labels})) {
     if (const schema::Property* property = type->property(name)) out.include(type_of(*property));
   }
   out.inferred.is_property = owner.types == owner.known();

@@ -5,6 +5,33 @@
 #include <utility>
 
 namespace braid::cypher {
+namespace {
+
+/// Gives `to` the origins of `from`, for an element (1) or a list (-1) of it.
+void pass_origins(const Inferred& from, int step, Inferred& to) {
+  if (from.origins == nullptr) return;
+  auto origins = std::make_shared<std::vector<algebra::StoredOrigin>>(*from.origins);
+  for (algebra::StoredOrigin& origin : *origins) origin.depth += step;
+  to.origins = std::move(origins);
+  to.has_other_origin = from.has_other_origin;
+}
+
+void include_origins(const Inferred& other, Inferred& into) {
+  constexpr std::size_t kOriginsMax = 16;
+  into.has_other_origin = into.has_other_origin || other.has_other_origin ||
+                          into.origins == nullptr || other.origins == nullptr;
+  if (into.origins == nullptr) into.origins = other.origins;
+  if (other.origins == nullptr || other.origins == into.origins) return;
+  auto all = std::make_shared<std::vector<algebra::StoredOrigin>>(*into.origins);
+  for (const algebra::StoredOrigin& origin : *other.origins) {
+    if (std::ranges::count(*all, origin) > 0) continue;
+    into.has_other_origin = into.has_other_origin || all->size() >= kOriginsMax;
+    if (all->size() < kOriginsMax) all->push_back(origin);
+  }
+  into.origins = std::move(all);
+}
+
+}  // namespace
 
 std::string describe(TypeSet types) {
   std::string out;
@@ -18,29 +45,27 @@ std::string describe(TypeSet types) {
 }
 
 StaticType StaticType::element() const {
-  return known() != 0 && (known() & kList) == 0 ? lenient() : part({});
+  return known() != 0 && (known() & kList) == 0 ? lenient() : part();
 }
 
-StaticType StaticType::part(const datum::Datum& step) const {
-  constexpr std::size_t kStepsMax = 16;
+StaticType StaticType::part() const {
   StaticType out = types == kList ? StaticType{elements, kAnyType, labels} : StaticType{};
   if (known() == kList) {
     out.inferred = {known_elements(), kAnyType,      inferred.is_declared, false,
                     inferred.stored,  inferred.words};
   }
-  if (inferred.source != nullptr && inferred.source->steps.size() < kStepsMax) {
-    auto source = std::make_shared<ParameterPart>(*inferred.source);
-    source->steps.push_back(step);
-    out.inferred.source = std::move(source);
-  }
+  out.inferred.source = inferred.source;
+  pass_origins(inferred, 1, out.inferred);
   return out;
 }
 
 StaticType StaticType::list() const {
-  return {kList,
-          types,
-          labels,
-          {kList, known(), inferred.is_declared, false, inferred.stored, inferred.words}};
+  StaticType out{kList,
+                 types,
+                 labels,
+                 {kList, known(), inferred.is_declared, false, inferred.stored, inferred.words}};
+  pass_origins(inferred, -1, out.inferred);
+  return out;
 }
 
 StaticType StaticType::lenient() const {
@@ -58,6 +83,8 @@ void StaticType::include(const StaticType& other) {
     inferred.source.reset();
     return;
   }
+  include_origins(other.inferred, inferred);
+  inferred.labels = nullptr;
   inferred.types |= other.known();
   inferred.elements |= other.known_elements();
   inferred.is_declared = inferred.is_declared || other.inferred.is_declared;

@@ -14,6 +14,7 @@
 #include "base/value/type.h"
 #include "query/datum/functions/library.h"
 #include "query/lang/cypher/syntax.h"
+#include "query/plan/comparison_watch.h"
 
 namespace braid::cypher {
 
@@ -55,13 +56,12 @@ struct Vocabulary {
   bool is_loose = false;
 };
 
+/// A parameter, or a member or element of one.
 struct ParameterPart {
   std::string name;
-  /// From the outside: the name of a member, a position, or null for any element.
-  std::vector<datum::Datum> steps = {};
 };
 
-/// What else is known of a value. It decides conversions, warnings and the types of columns.
+/// What else is known of a value. It decides conversions, checks and the types of columns.
 struct Inferred {
   /// 0 if it is always null.
   TypeSet types = kAnyType;
@@ -75,6 +75,11 @@ struct Inferred {
   /// Of the value, or of each element.
   std::shared_ptr<const Vocabulary> words = {};
   std::shared_ptr<const ParameterPart> source = {};
+  /// In a schemaless graph: the properties that it may come from, and whether it may not.
+  std::shared_ptr<const std::vector<algebra::StoredOrigin>> origins = {};
+  bool has_other_origin = false;
+  /// A label expression that a WHERE requires of a node or edge whose pattern has none.
+  const Term* labels = nullptr;
 };
 
 /// What a value may be, besides null. The compiler rejects a use that fits none of the `types`.
@@ -93,8 +98,8 @@ struct StaticType {
 
   /// Of any element. A value that is no list is its only element.
   StaticType element() const;
-  /// Of an element or member; `step` as in ParameterPart.
-  StaticType part(const datum::Datum& step) const;
+  /// Of an element or member.
+  StaticType part() const;
   StaticType list() const;
   /// Rejects no use, and infers the same.
   StaticType lenient() const;

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/temporal/iso.h"
 #include "base/value/number.h"
 #include "query/datum/compare.h"
 #include "query/datum/temporal.h"
@@ -79,6 +80,21 @@ datum::Datum as_declared(const datum::Datum& value, const std::vector<std::strin
 
 }  // namespace
 
+std::optional<datum::Datum> read_instant(std::string_view text) {
+  constexpr std::size_t kDateBytes = 10;
+  // That parser also takes a year or a month alone, which would stand for its first day.
+  if (text.size() > kDateBytes && (text[kDateBytes] == 'T' || text[kDateBytes] == ' ')) {
+    std::string iso(text);
+    iso[kDateBytes] = 'T';
+    auto moment =
+        temporal::parse_moment(temporal::Kind::date_time, iso, temporal::StatedOffset::verify);
+    if (moment) return datum::from_temporal(*std::move(moment));
+  }
+  const Result<DateTime> read = algebra::parse_stored_instant(text);
+  if (!read) return std::nullopt;
+  return datum::Datum::packed(datum::Type::date_time, read->ms);
+}
+
 bool Conversion::changes(TypeSet types) const {
   if (spellings != nullptr) return (types & (kString | kList)) != 0;
   const TypeSet texts = reads_text ? kString : 0;
@@ -99,7 +115,9 @@ datum::Datum Conversion::of(const datum::Datum& value) const {
   if (spellings != nullptr) return as_declared(value, spellings->words);
   if (value.is(datum::Type::string)) {
     const Result<DateTime> read = algebra::parse_stored_instant(value.text());
-    return read ? of(datum::Datum::packed(datum::Type::date_time, read->ms)) : value;
+    if (read) return of(datum::Datum::packed(datum::Type::date_time, read->ms));
+    const std::optional<datum::Datum> instant = read_instant(value.text());
+    return instant ? of(*instant) : value;
   }
   if (kind == ScalarKind::date) return as_day(value, day);
   if (kind == ScalarKind::date_time) return as_instant(value, is_exact);

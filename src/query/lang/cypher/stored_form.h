@@ -1,20 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // A DateTime property stores UTC milliseconds, and a float property rounds. A value that is
 // compared with such a property is converted in the same way, so that a statement finds what
-// another has written. Beside an instant, a date is its midnight in UTC. Only the value is
-// converted, so that the property can be looked up in an index. Layer: cypher. Threads: pure
-// functions.
+// another has written. This holds for every operator, so `=` implies `>=` and excludes `<`. Beside
+// an instant, a date is its midnight in UTC. Only the value is converted, so that the property can
+// be looked up in an index.
+// Layer: cypher. Threads: pure functions.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string_view>
 
 #include "base/value/type.h"
 #include "query/lang/cypher/scope.h"
 #include "query/plan/expression.h"
 
 namespace braid::cypher {
+
+/// The instant that ISO 8601 text names, with all its digits and its zone. A date is its midnight,
+/// and the zone defaults to UTC.
+std::optional<datum::Datum> read_instant(std::string_view text);
 
 /// Converts a value, or each element of a list. What it cannot convert stays as it is.
 struct Conversion {
@@ -23,7 +29,7 @@ struct Conversion {
 
   std::optional<columnar::ScalarKind> kind = {};
   Day day = Day::none;
-  /// An instant keeps its digits after the millisecond: it is a bound, or beside a computed one.
+  /// An instant keeps its digits after the millisecond, because it is beside a computed one.
   bool is_exact = false;
   /// ISO 8601 text is a date or an instant, since JSON has no other way to give one.
   bool reads_text = false;

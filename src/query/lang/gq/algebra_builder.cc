@@ -5,10 +5,14 @@
 #include <memory>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "base/util/assert.h"
+#include "base/util/quoting.h"
 #include "query/lang/gq/aggregate_functions.h"
 #include "query/lang/gq/ir/type_predicates.h"
 #include "query/lang/gq/ir/variables.h"
+#include "query/plan/comparison_watch.h"
 #include "query/plan/names.h"
 #include "query/plan/ranking.h"
 
@@ -23,6 +27,43 @@ algebra::Expression over_relation(AlgebraKind kind, algebra::Relation relation) 
   algebra::Expression out{.kind = kind};
   out.relation = std::make_shared<const algebra::Relation>(std::move(relation));
   return out;
+}
+
+bool has_only_constants(const ir::Expression& value) {
+  if (value.operands.empty())
+    return value.op == Operator::literal || value.op == Operator::parameter;
+  return std::ranges::all_of(value.operands, has_only_constants);
+}
+
+Status check_words(const datum::Datum& given, const columnar::PropertyType& type, SourceSpan span) {
+  if (given.is(datum::Type::list)) {
+    for (const datum::Datum& each : given.elements()) BRAID_TRY(check_words(each, type, span));
+  }
+  if (!given.is(datum::Type::string) || std::ranges::count(type.enum_values, given.text()) > 0)
+    return Unit{};
+  return algebra::never_matches(
+      fmt::format("\"{}\" is not a value of {}, so the comparison never matches; give one of these "
+                  "words",
+                  base::excerpt(given.text()), columnar::to_string(type)),
+      span);
+}
+
+/// Has the run check the words that parameters supply for an equality with an enumeration. The type
+/// checker has seen those of literals.
+void watch_words(const ir::Expression& test, algebra::Expression& out) {
+  for (const std::size_t side : {0U, 1U}) {
+    const ir::Expression& given = test.operands[side];
+    const ir::ExpressionType& other = test.operands[1 - side].type;
+    if (!ir::is_shape(other, columnar::Shape::enumeration) || given.op == Operator::literal ||
+        !has_only_constants(given))
+      continue;
+    auto watch = std::make_shared<algebra::ComparisonWatch>();
+    watch->operands[0] = {[type = other.value, span = test.span](const datum::Datum& value) {
+                            return check_words(value, type, span);
+                          },
+                          algebra::ComparisonWatch::Demand::at_start};
+    out.operands[side].watch = std::move(watch);
+  }
 }
 
 Comparison comparison_of(Operator op) {
@@ -349,6 +390,7 @@ algebra::Expression AlgebraBuilder::translate(const ir::Expression& expression) 
     return call(function_of(expression), std::move(out.operands));
   }
   out.comparison = comparison_of(expression.op);
+  if (out.comparison <= Comparison::not_equal) watch_words(expression, out);
   return out;
 }
 
@@ -361,6 +403,7 @@ algebra::Expression AlgebraBuilder::value(const ir::Expression& expression) {
 algebra::Expression AlgebraBuilder::condition(const ir::Expression& expression) {
   if (expression.op != Operator::contains_element) return value(expression);
   algebra::Expression out = with_operands(AlgebraKind::in_list, expression);
+  watch_words(expression, out);
   std::swap(out.operands[0], out.operands[1]);
   return out;
 }

@@ -1,8 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
 // Expressions.
+#include <fmt/format.h>
+
+#include "base/util/ascii.h"
 #include "query/lang/sparql/executor.h"
 
 namespace braid::sparql {
+namespace {
+
+/// How to compare `text` with a value of another type, if it looks like a value of that type.
+/// Otherwise empty: a predicate may rightly have objects of several types.
+std::string_view conversion_for(const Value& text, const Value& other) {
+  if (text.type == Type::kDate && other.type == Type::kDateTime)
+    return "a date is compared with a dateTime, which never matches; convert one with xsd:date()";
+  if (text.type != Type::kString) return {};
+  if (other.is_number() && !cast(text, "double").is_error())
+    return "a number is compared with a string, which never matches; convert the string with "
+           "xsd:integer() or xsd:double()";
+  if (other.type == Type::kBoolean && !cast(text, "boolean").is_error())
+    return "a boolean is compared with a string, which never matches; convert the string with "
+           "xsd:boolean()";
+  if (other.is_time() && !(cast(text, "date").is_error() && cast(text, "dateTime").is_error()))
+    return "a date or dateTime is compared with a string, which never matches; convert the string "
+           "with xsd:date() or xsd:dateTime()";
+  if ((other.type == Type::kIri || other.type == Type::kLangString) && other.text() == text.text())
+    return "an IRI or a string with a language is compared with a plain string, which never "
+           "matches; convert it with STR()";
+  return {};
+}
+
+}  // namespace
+
+void Executor::note_operands(const Expression& comparison, const Value& left, const Value& right) {
+  if (left.is_error() || right.is_error()) return;
+  Met& met = comparisons_.try_emplace(&comparison, Met{comparisons_.size()}).first->second;
+  met.can_match =
+      met.can_match || left.type == right.type || (left.is_number() && right.is_number());
+  if (met.can_match || !met.problem.empty()) return;
+  std::string_view problem = conversion_for(left, right);
+  if (problem.empty()) problem = conversion_for(right, left);
+  if (problem.empty()) return;
+  std::string place =
+      comparison.function != nullptr ? std::string(comparison.function->name) : "IN";
+  for (const Variable variable : variables_of(comparison)) {
+    const std::string& name = runtime_.operation().variables[variable];
+    if (!name.empty()) place += " ?" + name;
+  }
+  met.problem = fmt::format("in the comparison {}: {}", place, problem);
+}
+
+Status Executor::check_comparisons() const {
+  const Met* first = nullptr;
+  for (const auto& [comparison, met] : comparisons_) {
+    if (!met.can_match && !met.problem.empty() && (first == nullptr || met.number < first->number))
+      first = &met;
+  }
+  if (first == nullptr) return Unit{};
+  return Error(ErrorCode::type_error, first->problem);
+}
 
 Id Executor::evaluate_id(const Expression& expression, Row& row) {
   if (expression.kind == Expression::Kind::kNode) return runtime_.id_of(expression.node, row);
@@ -51,6 +106,8 @@ Value Executor::evaluate_logical(const Expression& expression, Row& row) {
   for (const Expression& argument : std::span(expression.arguments).subspan(is_in ? 1 : 0)) {
     const Value value = evaluate(argument, row);
     if (!runtime_.step_over(value)) return {};
+    if (is_in && runtime_.operation().kind != Operation::Kind::kQuery)
+      note_operands(expression, sought, value);
     const auto truth = is_in ? equals(sought, value) : value.truth();
     if (truth == decisive) return Value::boolean(decisive);
     if (!truth) has_error = true;
@@ -72,6 +129,9 @@ Value Executor::evaluate_call(const Expression& expression, Row& row) {
     if (!runtime_.step_over(value)) return {};
     if (value.owned && !runtime_.check(memory.grow(value.owned_bytes()))) return {};
   }
+  if (runtime_.operation().kind != Operation::Kind::kQuery &&
+      base::is_one_of(function->name, {"=", "!=", "<", "<=", ">", ">="}))
+    note_operands(expression, values[0], values[1]);
   return function->body({function->name, values, functions_});
 }
 

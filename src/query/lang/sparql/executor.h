@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <span>
+#include <unordered_map>
 #include <vector>
 
 #include "query/lang/sparql/functions.h"
@@ -27,6 +28,9 @@ class Executor {
 
   /// Visits the solutions of the operation's query.
   Status solve(Callback<const Row&> visit);
+  /// After solve() for an update: `type_error` if a comparison has met a value that is written in
+  /// the wrong type, such as "2" for 2, and no pair of values that can match.
+  Status check_comparisons() const;
 
  private:
   using Next = Callback<>;
@@ -39,6 +43,13 @@ class Executor {
     /// The first row of each key, and for each row the next one with its key.
     std::vector<std::size_t> first;
     std::vector<std::size_t> following;
+  };
+
+  /// What a comparison of an update has met.
+  struct Met {
+    std::size_t number = 0;
+    bool can_match = false;
+    std::string problem = {};
   };
 
   // executor.cc
@@ -69,6 +80,7 @@ class Executor {
   Id evaluate_id(const Expression& expression, Row& row);
   Value evaluate_call(const Expression& expression, Row& row);
   Value evaluate_logical(const Expression& expression, Row& row);
+  void note_operands(const Expression& comparison, const Value& left, const Value& right);
 
   Runtime& runtime_;
   Plan plan_;
@@ -79,6 +91,7 @@ class Executor {
   std::vector<Variable> trail_;
   std::vector<Id> probe_;
   std::vector<Value> constants_;
+  std::unordered_map<const Expression*, Met> comparisons_;
 };
 
 }  // namespace braid::sparql

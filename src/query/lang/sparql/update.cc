@@ -58,10 +58,12 @@ class Updater {
     TupleSet deleted(runtime_, 4);
     const auto remove = [&](const rdf::IdQuad& quad) { return collect(deleted, quad); };
     const auto add = [&](const rdf::IdQuad& quad) { return collect(inserted_, quad); };
-    BRAID_TRY(Executor(runtime_).solve([&](const Row& row) {
+    Executor executor(runtime_);
+    BRAID_TRY(executor.solve([&](const Row& row) {
       return runtime_.instantiate(operation_.deleted, row, remove) &&
              runtime_.instantiate(operation_.inserted, row, add);
     }));
+    BRAID_TRY(executor.check_comparisons());
     for (std::size_t i = 0; i < deleted.size(); ++i) BRAID_TRY(store_.erase(quad_of(deleted[i])));
     return insert_collected();
   }

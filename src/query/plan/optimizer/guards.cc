@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "query/datum/compare.h"
+#include "query/plan/comparison_watch.h"
 #include "query/plan/optimizer/scope.h"
 
 namespace braid::optimizer {
@@ -34,6 +35,7 @@ std::optional<datum::Datum> guard_value(const Expression& guard, ParameterValues
     return Datum::integer(std::ssize(first->elements()));
   if (guard.kind != Kind::compare || guard.assumes_utc()) return std::nullopt;
   const auto second = guard_value(guard.operands[1], parameters);
+  if (second && algebra::is_misspelt(*first, *second)) return std::nullopt;  // a write is refused
   const auto holds = second ? datum::compare(guard.comparison, *first, *second) : std::nullopt;
   return holds ? std::optional(Datum::boolean(*holds)) : std::nullopt;
 }
@@ -102,8 +104,13 @@ void resolve_expression(Expression& value, bool is_condition, ParameterValues pa
   if (!has_guards || value.operands.size() != 1) return;
   Expression& only = value.operands[0];
   if (value.kind != Kind::any_of || is_predicate(only) ||
-      (only.kind == Kind::literal && only.value.is_true()))
+      (only.kind == Kind::literal && only.value.is_true())) {
+    if (value.watch != nullptr) {
+      only.watch = value.watch;
+      only.watched_side = value.watched_side;
+    }
     value = Expression(std::move(only));
+  }
 }
 
 }  // namespace

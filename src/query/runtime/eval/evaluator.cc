@@ -6,6 +6,8 @@
 #include <numeric>
 
 #include "query/datum/temporal.h"
+#include "query/plan/analysis.h"
+#include "query/runtime/eval/comparison_checks.h"
 #include "query/runtime/eval/id_guard.h"
 #include "query/runtime/eval/list_index.h"
 #include "query/runtime/eval/loop_invariants.h"
@@ -39,7 +41,45 @@ void Evaluator::swap(Evaluator& other) noexcept {
   std::swap(numbered_rows_, other.numbered_rows_);
 }
 
+Status Evaluator::check_parameters(const algebra::Relation& plan) {
+  if (parameters_.empty() || context_.graph.schema().is_schemaless()) return Unit{};
+  Status outcome = Unit{};
+  const auto check = [&](const Expression& operand) {
+    if (operand.watch == nullptr || !outcome) return;
+    const auto& wanted = operand.watch->operands[operand.watched_side];
+    if (wanted.demand != algebra::ComparisonWatch::Demand::at_start) return;
+    if (operand.kind == Kind::parameter) {
+      outcome = wanted.check(parameters_[operand.slot]);
+    } else if (const auto values = unwatched(operand, {1})) {  // its own error may be guarded
+      outcome = wanted.check((**values)[0]);
+    }
+  };
+  algebra::visit_all(plan, {.on_expression = check});
+  return outcome;
+}
+
+void Evaluator::watch_comparisons() {
+  if (comparisons_ == nullptr || !comparisons_->is_write())
+    comparisons_ = std::make_unique<ComparisonChecks>(context_, true);
+}
+
+Status Evaluator::check_comparisons() {
+  return comparisons_ == nullptr ? Status(Unit{}) : comparisons_->finish();
+}
+
 Result<ColumnPointer> Evaluator::evaluate(const Expression& expression, const Batch& batch) {
+  if (expression.watch == nullptr) return unwatched(expression, batch);
+  if (comparisons_ == nullptr) {
+    const auto demand = expression.watch->operands[expression.watched_side].demand;
+    if (demand != algebra::ComparisonWatch::Demand::each) return unwatched(expression, batch);
+    comparisons_ = std::make_unique<ComparisonChecks>(context_, false);
+  }
+  BRAID_ASSIGN(ColumnPointer values, unwatched(expression, batch));
+  BRAID_TRY(comparisons_->note(expression, *values));
+  return values;
+}
+
+Result<ColumnPointer> Evaluator::unwatched(const Expression& expression, const Batch& batch) {
   if (expression.kind == Kind::slot) return batch.column(expression.slot);
   if (invariants_ == nullptr || !invariants_->contains(expression))
     return located(compute_runs(expression, batch), expression.span);
@@ -84,8 +124,13 @@ Result<std::vector<ColumnPointer>> Evaluator::evaluate(std::span<const Expressio
 }
 
 Result<Datum> Evaluator::single(const Expression& expression, const Batch& batch) {
-  if (expression.kind == Kind::literal) return expression.value;
-  if (expression.kind == Kind::parameter) return parameters_[expression.slot];
+  if (expression.kind <= Kind::parameter) {
+    const Datum& value =
+        expression.kind == Kind::literal ? expression.value : parameters_[expression.slot];
+    if (comparisons_ != nullptr && expression.watch != nullptr)
+      comparisons_->note(expression, value);
+    return value;
+  }
   BRAID_ASSIGN(const ColumnPointer values, evaluate(expression, batch));
   return (*values)[0];
 }

@@ -16,6 +16,7 @@ namespace braid::runtime {
 using algebra::Expression;
 struct Context;
 class Subplan;
+class ComparisonChecks;
 class ListIndex;
 class IdGuard;
 class RepeatedRows;
@@ -28,7 +29,8 @@ class Evaluator {
   Evaluator(Context& context, std::span<const Datum> parameters);
   ~Evaluator();
 
-  /// Exchanges the parameters and all state with another evaluator of the same context.
+  /// Exchanges the parameters and all state with another evaluator of the same context. The checks
+  /// of comparisons stay, since they are for the whole statement.
   void swap(Evaluator& other) noexcept;
 
   Result<ColumnPointer> evaluate(const Expression& expression, const Batch& batch);
@@ -42,7 +44,17 @@ class Evaluator {
   /// that no other condition rejects, so a guard may come before or after what it guards.
   Result<Selection> select(std::span<const Expression> conditions, const Batch& batch);
 
+  // These apply algebra::ComparisonWatch. They fail with `type_error`.
+  /// Checks the operands in a plan that depend only on parameters.
+  Status check_parameters(const algebra::Relation& plan);
+  /// From now on, operands are checked as those of a statement that writes.
+  void watch_comparisons();
+  /// Fails if such a statement has evaluated a comparison that can never match.
+  Status check_comparisons();
+
  private:
+  /// evaluate(), without the checks of its watch.
+  Result<ColumnPointer> unwatched(const Expression& expression, const Batch& batch);
   /// For some rows of the batch, which are ascending.
   Result<ColumnPointer> evaluate(const Expression& expression, const Batch& batch,
                                  const Selection& rows);
@@ -83,6 +95,7 @@ class Evaluator {
   // Made when they are first needed.
   std::unique_ptr<RepeatedRows> repeated_rows_;
   std::unique_ptr<LoopInvariants> invariants_;
+  std::unique_ptr<ComparisonChecks> comparisons_;
   std::int64_t numbered_rows_ = 0;
 };
 

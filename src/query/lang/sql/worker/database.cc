@@ -10,6 +10,7 @@
 #include <duckdb/planner/expression_binder/constant_binder.hpp>
 
 #include "base/util/ascii.h"
+#include "query/lang/sql/worker/enum_words.h"
 #include "query/lang/sql/worker/stored_time.h"
 
 namespace braid::sql {
@@ -92,6 +93,7 @@ Database::Database(db::shared_ptr<ScanSource> source, std::size_t threads)
     restrict_functions(context);
     register_timestamp_casts(context);
     register_stored_time_rule(context);
+    register_enum_rule(context);
     db::CreateTableFunctionInfo scan(scan_function(source_));
     db::Catalog::GetSystemCatalog(context).CreateTableFunction(context, scan);
   });
@@ -151,6 +153,11 @@ void Database::define_tables(const Value::List& definitions, bool for_far_times)
     table.insert_columns = field<std::uint64_t>(definition, "insert_columns");
     table.is_of_graph = field<bool>(definition, "is_of_graph");
     table.is_schemaless = field<bool>(definition, "is_schemaless");
+    for (const Value& of_column : field<Value::List>(definition, "words")) {
+      db::vector<std::string>& words = table.words.emplace_back();
+      for (const Value& word : value_as<Value::List>(of_column))
+        words.push_back(value_as<std::string>(word));
+    }
     context.RunFunctionInTransaction([&] {
       for (const Value& value : field<Value::List>(definition, "columns")) {
         const auto& column = value_as<Message>(value);

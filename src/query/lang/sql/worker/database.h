@@ -20,6 +20,7 @@ class Database {
   /// For far times, a DateTime is a TIMESTAMP_MS, which holds them all but does not mix with
   /// TIMESTAMPTZ.
   void define_tables(const Value::List& definitions, bool for_far_times);
+  void begin_statement(bool writes) { source_->is_for_write = writes; }
   /// The value of a constant expression as a type, which is given by its name.
   db::Value evaluate(const std::string& expression, const std::string& type);
   /// Whether each row gets its own value. Throws if the expression cannot be a column's default.

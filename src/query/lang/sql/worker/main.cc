@@ -99,6 +99,7 @@ class Session {
         parameters_.emplace(field<Message>(request, "parameters"), times_are_text);
     database_.define_tables(field<Value::List>(request, "tables"),
                             has_met_far_time || given.has_far_time());
+    database_.begin_statement(mode == "write");
     if (mode == "write" && target_of(*statement).empty()) {
       plan_ = plan_table_change(database_, *statement);
       plan_.is_for_user_table = true;

@@ -214,6 +214,14 @@ bool scans_graph(const db::LogicalGet& get) {
   return bound.source->tables[bound.table].is_of_graph;
 }
 
+const db::vector<std::string>* checked_words(const db::LogicalGet& get, std::size_t column) {
+  if (get.function.bind != bind_scan) return nullptr;
+  const auto& bound = get.bind_data->Cast<BoundScan>();
+  const auto& words = bound.source->tables[bound.table].words;
+  const bool has_words = column < words.size() && !words[column].empty();
+  return bound.source->is_for_write && has_words ? &words[column] : nullptr;
+}
+
 db::TableFunction scan_function(db::shared_ptr<ScanSource> source) {
   db::TableFunction scan("braid_scan", {db::LogicalType::BIGINT, db::LogicalType::BOOLEAN},
                          read_scan, bind_scan, open_scan, open_reader);
