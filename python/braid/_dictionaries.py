@@ -79,6 +79,11 @@ def _as_records(rows: list[Options], fields: Options) -> Iterable[Options]:
         yield given(id=row.get(key or columns.get("id", "id")), data=row, **head)
 
 
+def would_pass_for_records(rows: list[Options]) -> bool:
+    """Whether a table has only columns such as `id` and `type`. Records take no type from a name."""
+    return bool(rows) and rows[0].keys() <= _RECORD_MEMBERS - {"data"}
+
+
 def _is_nan(value: Any) -> bool:
     return isinstance(value, numbers.Real) and value != value
 

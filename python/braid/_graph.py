@@ -26,6 +26,8 @@ from ._review import MergeRequest, Protection, RequestSummary
 from ._rows import Receipt, Rows
 from ._statement import Statement, limits
 from ._transaction import Transaction
+from ._values import with_notation
+from ._view_commands import placed
 from ._work import Worker, WorkReport
 
 _COMMANDS_ON_FILES = ("backup/", "backups/", "restore/", "copy/", "lint/", "schema/infer/")
@@ -228,7 +230,7 @@ class Graph:
         return _result(response, route, fields)
 
     def command(self, name: str, /, **fields: Any) -> Any:
-        """Runs a command of the `braid` program. It ignores this view's branch, so pass `branch`.
+        """Runs a command of the `braid` program. On a view, it uses that branch or commit.
 
         Args:
             name: The command, such as `"tag create"`.
@@ -239,7 +241,8 @@ class Graph:
 
         Raises:
             UnsupportedError: The command names files, as `backup` does, and the graph is on a
-                server.
+                server; or it cannot be limited to this view, as `erase` cannot.
+            ReadOnlyError: The command writes, and this is a view of one commit.
         """
         fields = {field.removesuffix("_"):
                   os.fspath(value) if isinstance(value, os.PathLike) else value
@@ -252,6 +255,8 @@ class Graph:
                               Local):
                 raise errors.UnsupportedError(f"a server does not run {name}, which names files",
                                               remedy=f'use "braid {name}" on the command line')
+        if self._branch is not None:
+            fields = placed(" ".join(route.split("/")[1:]), fields, self._branch, self._at)
         if route == "commands/branch/resolve":  # its value is stored
             fields.setdefault("typed_values", True)
         try:
@@ -367,6 +372,7 @@ class Graph:
         if text is not None:
             fields.update(query=text, lang=lang or language_of(text), branch=self.branch,
                           typed_values=True)
+            fields |= given(params=with_notation(params, fields["lang"]))
         try:
             response = self._backend.call("transaction", fields, self._write(write), as_json=True)
         except errors.Error as error:
@@ -472,7 +478,7 @@ class Graph:
 
     def propose_schema(self) -> str:
         """Returns a typed schema, as `.pg` text, for the head of this schemaless branch."""
-        return str(self.command("schema propose", branch=self.branch)["schema"])
+        return str(self.command("schema propose")["schema"])
 
     def apply_schema(self, schema: str | os.PathLike[str], *, allow_drop: bool = False,
                      convert: bool = False, **write: str | int | None) -> Receipt:

@@ -132,6 +132,11 @@ def _kind_of(data: Any) -> Kind | None:
     return next((_KINDS[name] for name in names if name in _KINDS), None)
 
 
+def names_file(key: str | None) -> bool:
+    """Whether a file of this name would give a type with another name."""
+    return bool(key) and not re.fullmatch(r"[A-Z]\w*", str(key), re.ASCII)
+
+
 def _is_path(data: Any) -> bool:
     return isinstance(data, (str, os.PathLike))
 
@@ -158,6 +163,7 @@ class Inputs(contextlib.ExitStack):
         super().__init__()
         self.parts: list[Part] = []
         self.has_mapping = False
+        self.has_exact_types = False
         self.is_refresh = is_refresh
         self._infers = infers
 
@@ -213,11 +219,15 @@ class Inputs(contextlib.ExitStack):
             raise errors.InvalidError("a dictionary maps types to their data, so it takes no type",
                                       remedy="put a single row in a list")
         self.has_mapping = True
+        # The engine takes either all types of a load for the names of files, or none.
+        self.has_exact_types |= any(
+            isinstance(data, Input) and names_file(data.options.get("type"))
+            for data in inputs.values())
         for key, data in inputs.items():
             if not isinstance(key, str) or not key:
                 raise errors.InvalidError(f"{key!r} is not the name of a type")
             first = len(self.parts)
-            is_table_name = self._infers and key.islower()
+            is_table_name = (self._infers or self.has_exact_types) and names_file(key)
             self.add(data, settings if is_table_name else {**settings, "type": key}, key)
             for number, part in enumerate(self.parts[first:], 1):
                 if part.name.startswith("<"):

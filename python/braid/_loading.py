@@ -27,7 +27,7 @@ def schema_text(schema: str | os.PathLike[str]) -> str:
     if isinstance(schema, str) and ("{" in schema or not schema.endswith(".pg")):
         return schema
     try:
-        return readable(schema).read_text("utf-8-sig")
+        return readable(os.path.expanduser(schema)).read_text("utf-8-sig")
     except UnicodeError as error:
         raise errors.ParseError("the schema is not UTF-8", file=str(schema)) from error
 
@@ -106,7 +106,8 @@ def _left_to_engine(inputs: Inputs, infer: bool | None, mode: str | None) -> lis
         "infer": infer is None and (lacks_type or inputs.has_mapping or len(parts) > 1),
         "rows": not infer and (len(parts) == 1 and parts[0].body_name if lacks_type
                                else any(_has_missing_keys(part, mode) for part in parts)),
-        "tables": inputs.has_mapping and not lacks_type and (not infer or inputs.is_refresh)}
+        "tables": (inputs.has_mapping and not lacks_type and not inputs.has_exact_types
+                   and (not infer or inputs.is_refresh))}
     return [choice for choice in applies if applies[choice]]
 
 
@@ -138,6 +139,10 @@ def _run_parts(send: Send, fields: Options, inputs: Inputs, target: Target) -> O
     try:
         return _run_anywhere(send, fields, sources, inputs.parts, target)
     except errors.IdempotencyConflictError:
+        if "tables" in (fields["auto"] or ()):  # earlier versions took each key for its type
+            with contextlib.suppress(errors.IdempotencyConflictError):
+                auto = [choice for choice in fields["auto"] if choice != "tables"]
+                return run(send, {**fields, "auto": auto}, sources)
         for earlier, is_whole in earlier_sources(inputs.parts, target):
             with contextlib.suppress(errors.IdempotencyConflictError):
                 own = {**fields, "auto": None} if is_whole else fields
@@ -185,7 +190,7 @@ def load(send: Send, schema: Callable[[], str], data: Any, infer: bool | None,
             inputs.name_by_type(is_required=inputs.is_refresh and "source" not in fields)
         fields |= {"infer": bool(infer), "auto": _left_to_engine(inputs, infer, mode)}
         target = Target(functools.cache(schema), bool(infer), "infer" in fields["auto"], mode,
-                        saves_memory)
+                        saves_memory, "tables" in fields["auto"])
         if "previous" in fields:
             fields["previous"] = _previous_sources(fields["previous"], data, inputs, target)
         if fields["auto"]:

@@ -25,6 +25,11 @@ from .errors import (
 )
 
 
+def location_of(location: str | os.PathLike[str]) -> str:
+    """A leading `~` is a home folder."""
+    return os.path.expanduser(os.fsdecode(location))
+
+
 def _is_server(location: str) -> bool:
     return location.lower().startswith(("http://", "https://"))
 
@@ -35,7 +40,7 @@ def _server(location: str, token: str | None, ca_file: str | os.PathLike[str] | 
         if token or ca_file:
             raise InvalidError("token and ca_file apply only to the URL of a server")
         return None
-    authority = os.fspath(ca_file) if ca_file else os.environ.get("BRAID_CA_FILE") or None
+    authority = location_of(ca_file) if ca_file else os.environ.get("BRAID_CA_FILE") or None
     return Remote.of_url(location, token or os.environ.get("BRAID_TOKEN"), authority, actor,
                          WAIT_SECONDS if wait is None else wait)
 
@@ -80,7 +85,7 @@ def open(location: str | os.PathLike[str], *, read_only: bool = False, wait: flo
         NotFoundError: There is no graph at the location.
         LockedError: Another process still holds the write lock after `wait`.
     """
-    path = os.fsdecode(location)
+    path = location_of(location)
     server = _server(path, token, ca_file, actor, wait)
     if server is None:
         return _storage(path, None, {"read_only": bool(read_only), "actor": actor}, wait)
@@ -123,7 +128,7 @@ def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None
         AlreadyExistsError: The location has a graph.
         ParseError: The schema has a syntax error.
     """
-    path = os.fsdecode(location)
+    path = location_of(location)
     if infer is not None:
         if schema is not None or exist_ok:
             raise InvalidError("infer cannot be used with a schema or with exist_ok")
@@ -171,7 +176,7 @@ def connect(location: str | os.PathLike[str] = ":memory:", *, read_only: bool = 
         LockedError: Another process still holds the write lock after `wait`.
         UnauthenticatedError: The server refuses the token.
     """
-    path = os.path.expanduser(os.fsdecode(location))
+    path = location_of(location)
     if not path:
         raise InvalidError("the location is empty", remedy='pass a path, a URL or ":memory:"')
     options: Options = {"wait": wait, "actor": actor, "token": token, "ca_file": ca_file}

@@ -169,7 +169,7 @@ def serve(location: str | os.PathLike[str] | None = None, *, actor: str | None =
         UnsupportedError: The location is a URL.
     """
     wait = milliseconds(wait, "wait") / 1000
-    path = ":memory:" if location is None else os.path.expanduser(os.fsdecode(location))
+    path = ":memory:" if location is None else _open.location_of(location)
     if not path or "\0" in path:
         raise errors.InvalidError("the location is empty or contains a NUL character",
                                   remedy="pass a path, or nothing for a temporary graph")

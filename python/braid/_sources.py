@@ -11,7 +11,7 @@ from . import _arrow_input, _dictionaries, errors
 from ._backend import Options
 from ._command import Pieces, Source
 from ._frames import require_pyarrow
-from ._inputs import Kind, Part
+from ._inputs import Kind, Part, names_file
 
 _RECORDS_PER_PIECE = 1024
 
@@ -25,6 +25,8 @@ class Target(NamedTuple):
     mode: str | None = None
     saves_memory: bool = False
     """The loader shares this process with the frames, and can spill."""
+    names_tables: bool = False
+    """Each type is a key of a dictionary."""
     ignores_plans: bool = False
     """As earlier versions did, for the bytes to which their idempotency keys are bound."""
 
@@ -41,9 +43,11 @@ class Target(NamedTuple):
 
 
 def _needs_table(settings: Options, target: Target) -> bool:
-    """Records would bypass the plan of a schemaless graph."""
+    """Records would bypass the plan of a schemaless graph, and take a key for the label itself."""
     if target.infers or target.ignores_plans or not target.is_schemaless:
         return target.infers
+    if target.names_tables and names_file(settings.get("type")):
+        return True
     if target.mode == "refresh" or _dictionaries.has_plan(target.schema(), settings.get("type")):
         return True
     with contextlib.suppress(errors.MissingDependencyError):
@@ -75,6 +79,10 @@ def _content(part: Part, settings: Options, target: Target) -> pathlib.Path | Pi
     if part.kind is Kind.TABLE:
         return _arrow_input.of_table(part.data)
     with contextlib.suppress(errors.MissingDependencyError):
+        if (part.kind is Kind.DICTIONARIES and names_file(part.key) and not target.ignores_plans
+                and _dictionaries.would_pass_for_records(part.data)):
+            return _arrow_input.of_dictionaries(part.data,
+                                                keeps_missing_keys=target.mode == "merge")
         if part.kind is Kind.PANDAS:
             used = {settings.get(name) for name in ("id_column", "from_column", "to_column")}
             return _arrow_input.of_pandas(part.data, set(settings.get("skip_column", ())) - used)

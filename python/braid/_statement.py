@@ -8,6 +8,7 @@ from ._backend import Options, Params, milliseconds
 from ._braid import Cancellation, language_of
 from ._language import Arguments, Language, named, show_line, writes
 from ._rows import Receipt, Rows
+from ._values import with_notation
 from ._view import View
 
 
@@ -80,6 +81,7 @@ class Statement:
             options |= limits(timeout, max_memory)
         if write or self._graph._at is not None:
             options |= self._graph._write(write)
+        params = with_notation(params, options["lang"])
         try:
             body, table = self._statements.mutate(self._compiled, params, options, cancel)
         except errors.Error as error:

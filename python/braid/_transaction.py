@@ -17,6 +17,7 @@ from ._language import Arguments, named, place_in_script, show_line
 from ._local import Local
 from ._remote import WRITE_HEADERS, Body, Remote, lost, statement_fields
 from ._rows import Receipt, Rows
+from ._values import with_notation
 from .errors import Error, InvalidError, OutcomeUnknownError, UnavailableError, UnsupportedError
 
 
@@ -147,6 +148,8 @@ class Transaction:
             The rows of the last statement.
         """
         values = named(params, parameters)
+        if self._has_scripts:
+            values = with_notation(values, "cypher")
         try:
             may_be_script = self._has_scripts and isinstance(text, str) and ";" in text
             if may_be_script and len(statements := split_cypher(text)) > 1:

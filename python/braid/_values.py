@@ -24,6 +24,7 @@ _TAGS = ("", "date", "localtime", "time", "localdatetime", "datetime", "duration
 _DURATION = re.compile(r"P(?:(-?\d+)D)?T?(?:(-?\d+)H)?(?:(?<=[TH])(-?\d+)M)?(?:(-?[\d.]+)S)?")
 _FRAMES = {"pandas": ("DataFrame",), "polars": ("DataFrame", "LazyFrame"),
            "pyarrow": ("Table", "RecordBatch"), "braid": ("Rows",)}
+_ROW_DEPTH = 3
 _NANOSECONDS = re.compile(r"\.\d{7}")
 _UNIT_NANOSECONDS = {"h": 3600 * 10**9, "m": 60 * 10**9, "s": 10**9, "ms": 10**6, "us": 1000,
                      "ns": 1}
@@ -136,6 +137,16 @@ class Point:
         return f"SRID={self.srid};POINT {'' if self.z is None else 'Z '}({numbers})"
 
 
+class _Duration(dt.timedelta):
+    """A duration whose hours `timedelta` has carried into its days. It remembers its own form."""
+
+    __slots__ = ("text",)
+    text: str
+
+    def __repr__(self) -> str:
+        return repr(dt.timedelta(self.days, self.seconds, self.microseconds))
+
+
 def element(members: dict[str, Any]) -> Node | Edge:
     properties = {name.removeprefix("@"): value for name, value in members.items()
                   if name[:1] != "@" or name[:2] == "@@"}
@@ -155,7 +166,12 @@ def _parse_temporal(kind: str, text: str) -> Any:
         return value.astimezone(zoneinfo.ZoneInfo(zone[:-1])) if zone else value
     if match := _DURATION.fullmatch(text):
         days, hours, minutes, seconds = match.groups("0")
-        return dt.timedelta(int(days), float(seconds), hours=int(hours), minutes=int(minutes))
+        length = dt.timedelta(int(days), float(seconds), hours=int(hours), minutes=int(minutes))
+        if int(days) == int(length / dt.timedelta(1)):
+            return length
+        carried = _Duration(length.days, length.seconds, length.microseconds)
+        carried.text = text
+        return carried
     return Temporal(kind, text)
 
 
@@ -184,6 +200,8 @@ def _as_temporal(value: Any) -> Temporal | None:
         return Temporal("date", value.isoformat())
     if isinstance(value, dt.time):
         return Temporal("localtime" if value.utcoffset() is None else "time", value.isoformat())
+    if isinstance(value, _Duration) and hasattr(value, "text"):  # a copy lacks it
+        return Temporal("duration", value.text)
     if isinstance(value, dt.timedelta):
         sign, size = "-" * (value.days < 0), abs(value)
         fraction = size.microseconds * 1000 + getattr(size, "nanoseconds", 0)
@@ -287,6 +305,27 @@ def _frame_rows(frame: Any, library: str) -> list[dict[str, Any]]:
         raise TypeCheckError("the frame has several columns or index levels with the same name",
                              remedy="rename or drop one of them")
     return [{name: values[row] for name, values in columns} for row in range(len(frame))]
+
+
+def _is_from_frame(value: Any, depth: int = 0) -> bool:
+    """Also true for rows that pandas has made, as far as the first of them shows it."""
+    kind = type(value)
+    if kind is list:
+        return bool(value) and depth < _ROW_DEPTH and _is_from_frame(value[0], depth + 1)
+    if kind is dict:
+        return depth < _ROW_DEPTH and any(
+            _is_from_frame(each, depth + 1) for each in value.values())
+    return kind.__module__ != "builtins" and (
+        kind.__module__.startswith(("pandas", "polars", "pyarrow"))
+        or _frame_library(kind) not in (None, "braid"))
+
+
+def with_notation(params: Any, lang: str) -> Any:
+    """Tells the engine if parameters of Cypher come from a frame (docs/formats/typed-json.md)."""
+    if lang == "cypher" and isinstance(params, Mapping) and any(
+            map(_is_from_frame, params.values())):
+        return {**params, "@notation": "frame"}
+    return params
 
 
 def simplify(value: Any) -> tuple[int, Any]:

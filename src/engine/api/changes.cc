@@ -61,7 +61,8 @@ Value row_image_value(RowState row, bool is_edge) {
 /// A change that no response can hold loses its images, so that a client can page past it.
 void shorten_to_fit(Value& change, const Value::Object& body, std::size_t bytes_max) {
   if (bytes_max == 0 ||
-      json::to_text(change).size() + json::to_text(body).size() + kPageFrameBytes <= bytes_max)
+      json::to_exact_text(change).size() + json::to_text(body).size() + kPageFrameBytes <=
+          bytes_max)
     return;
   Value::Object brief = *change.as<Value::Object>();
   for (const char* image : {"before", "after"}) json::set(brief, image, Value());
@@ -174,7 +175,7 @@ Status PageRoom::read_limit() {
 }
 
 void PageRoom::spend(const Value& part) {
-  if (bytes_) *bytes_ -= std::ssize(json::to_text(part)) + 1;
+  if (bytes_) *bytes_ -= std::ssize(json::to_exact_text(part)) + 1;
 }
 
 Result<bool> PageRoom::take(const Value& entry) {

@@ -146,7 +146,7 @@ class FeedEvents {
                        json::to_text(cause_value(commit))),
            ",", fmt::format("]{}}}\n\n", diff.schema.empty() ? "" : declarations)},
           [&](RowDiff row) {
-            return json::to_text(shown_change(call_, std::move(row), cursor.later_schema()));
+            return json::to_exact_text(shown_change(call_, std::move(row), cursor.later_schema()));
           },
           [&](std::string_view piece) { return write(piece); }));
       next_.cursor = commit.id.to_string();

@@ -13,6 +13,7 @@
 #include "engine/operations/query_input.h"
 #include "engine/operations/reports.h"
 #include "engine/statements/language.h"
+#include "engine/statements/parameter_notation.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -101,6 +102,8 @@ multi_graph::Statement read_graph_statement(const Call& call, const Value::Objec
   out.name = text("name");
   out.language = engine::language_in_transaction(out.text, engine::language_named(text("lang")));
   out.parameters = ops::parameters_of(json::member<Value::Object>(given, "params"));
+  engine::note_plain_json(out.parameters,
+                          out.language.value_or(engine::detect_language(out.text, Language::kGq)));
   return out;
 }
 

@@ -17,6 +17,7 @@
 #include "engine/operations/reports.h"
 #include "engine/operations/vectors.h"
 #include "formats/json/json.h"
+#include "formats/json/result_json.h"
 
 namespace braid::api {
 namespace {
@@ -277,7 +278,7 @@ void RowWriter::append_row(std::string& out, const std::vector<std::string>& col
     if (i > 0) out += ',';
     columnar::append_json_string(out, columns[i]);
     out += ':';
-    columnar::append_json(out, row[i], {.safe_integers = has_safe_integers_});
+    json::append_result(out, row[i], has_safe_integers_);
   }
   out += '}';
 }

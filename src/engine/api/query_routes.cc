@@ -11,6 +11,7 @@
 #include "engine/operations/call.h"
 #include "engine/operations/reports.h"
 #include "engine/statements/branch_statement.h"
+#include "engine/statements/parameter_notation.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -35,6 +36,7 @@ Result<StatementText> sent_statement(const Call& call) {
   StatementText out{*call.field("query")->as<std::string>(), call.text("name"),
                     requested_language(call), requested_parameters(call)};
   BRAID_ASSIGN(out.parameters, typed_parameters(call, std::move(out.parameters)));
+  if (!call.flag(kTypedValues)) engine::note_plain_json(out.parameters, out.language);
   out.shown_name = out.name;
   return out;
 }
@@ -42,6 +44,7 @@ Result<StatementText> sent_statement(const Call& call) {
 Status reply_with_write(Call& call, StatementText statement) {
   BRAID_ASSIGN(const MutateOptions options, requested_mutation(call, statement.language));
   BRAID_ASSIGN(const engine::Script script, statement.script());
+  if (!call.flag(kTypedValues)) engine::note_plain_json(statement.parameters, script.language());
   BRAID_ASSIGN(StatementResult result,
                script.execute(call.graph(), statement.parameters, options, {}));
   statement.text = script.statement(script.size() - 1).text;

@@ -14,6 +14,7 @@
 #include "engine/core/guarded.h"
 #include "engine/operations/call.h"
 #include "engine/operations/reports.h"
+#include "engine/statements/parameter_notation.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -26,6 +27,7 @@ Status handle_transaction(Call& call) {
   BRAID_ASSIGN(transaction.parameters, typed_parameters(call, requested_parameters(call)));
   BRAID_ASSIGN(const engine::Script script,
                engine::Script::of({text, options.name, options.language}, transaction.parameters));
+  if (!call.flag(kTypedValues)) engine::note_plain_json(transaction.parameters, script.language());
   BRAID_ASSIGN(const engine::QueryText mutation, script.only());
   if (call.field("query") != nullptr) transaction.mutation = mutation.text;
   if (!transaction.mutation && !transaction.parameters.empty())

@@ -195,8 +195,8 @@ class LibraryCall final : public api::Call {
     }
     if (!request_.passes_values) {
       const bool is_typed = route_.has_extended_json && flag(api::kTypedValues);
-      response_.body =
-          (is_typed ? api::extended_json(result) : json::to_text(result)) + (is_line ? "\n" : "");
+      response_.body = (is_typed ? api::extended_json(result) : json::to_exact_text(result)) +
+                       (is_line ? "\n" : "");
     }
     response_.value = std::move(result);
     return Unit{};

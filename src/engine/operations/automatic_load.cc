@@ -9,10 +9,10 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fnmatch.h>
 
 #include "base/env/real.h"
 #include "base/util/ascii.h"
+#include "engine/operations/inference.h"
 #include "engine/operations/load_inputs.h"
 #include "formats/input/decompress.h"
 #include "formats/input/row_elements.h"
@@ -115,28 +115,13 @@ bool may_name_type(const schema::Schema& graph, const std::string& path) {
                                     std::ranges::any_of(schema::plan_of(graph), has_file));
 }
 
-/// Whether the graph has no type of this name, but knows the name as that of a file.
-bool is_known_file_name(const schema::Schema& graph, const std::string& table) {
-  if (table.empty() || table != base::lower_case(table)) return false;
+/// Whether a file of this name would give exactly this type.
+bool is_own_type_name(const schema::Schema& graph, const std::string& table) {
+  if (tabular::type_name_of(table) == table) return true;
+  if (!graph.is_schemaless()) return !tabular::find_types(graph, table).empty();
   const schema::NamedList plan = schema::plan_of(graph);
-  const std::string words = tabular::join_words(tabular::file_words(table));
-  const auto has_type = [&](const schema::NamedDeclaration& each) {
-    return tabular::is_same_type_name(table, each.labels.front());
-  };
-  const auto names_file = [&](const schema::LoadClause& clause) {
-    return clause.word == "file" &&
-           (fnmatch(clause.arguments[0].c_str(), table.c_str(), FNM_CASEFOLD) == 0 ||
-            tabular::is_same_type_name(clause.arguments[0], words));
-  };
-  const auto has_file = [&](const schema::NamedDeclaration& each) {
-    const std::string name =
-        each.is_edge ? tabular::type_name_of(words) : tabular::node_type_name_of(words);
-    return name == each.labels.front() || std::ranges::any_of(each.clauses, names_file);
-  };
-  if (graph.is_schemaless())
-    return std::ranges::none_of(plan, has_type) && std::ranges::any_of(plan, has_file);
-  return tabular::find_types(graph, table).empty() &&
-         (!tabular::types_of_file(graph, table).empty() || std::ranges::any_of(plan, has_file));
+  return schema::find_plan(plan, false, table) != nullptr ||
+         schema::find_plan(plan, true, table) != nullptr;
 }
 
 /// Nothing if the caller may not read the branch, or if it is gone. The load decides what follows.
@@ -167,7 +152,7 @@ class Loader {
 
   Result<Receipt> run(bool infers, const LoadReading& read) {
     const bool has_new_table = has("tables") && may_infer_ && lacks_plan();
-    if (has("tables") && catalog_) BRAID_TRY(use_file_names());
+    if (has("tables") && catalog_) BRAID_TRY(name_tables());
     if (infers) return finish(read(inputs_, files_, true));
     BRAID_ASSIGN(const RowTypes row_types, types_in_rows());
     if (row_types != RowTypes::kNone) return finish(load_by_rows(row_types, read));
@@ -211,30 +196,38 @@ class Loader {
     });
   }
 
-  /// Reads a table as inference did when it took the table's name for that of a file.
-  Status use_file_names() {
-    std::map<std::string, std::size_t> counts;
-    for (InputFile& file : files_) {
-      const std::string table = file.options.type;
-      if (!is_known_file_name(catalog_->schema(), table)) continue;
-      file.options.type.clear();
-      const std::size_t number = ++counts[table];
-      if (file.path == table) continue;
-      if (keeps_names_) {
-        return Error(ErrorCode::bad_request,
-                     fmt::format("a refresh cannot take \"{}\" for the name of this file", table))
-            .with("file", file.path)
-            .with("remedy", "give the name of its type instead");
-      }
-      inputs_.rename(file.path, (number == 1 ? table : fmt::format("{}_{}", table, number)) +
-                                    suffix_of(file.path));
+  /// Gives each table the type that a file of its name would get. A file with another name keeps
+  /// that, because a refresh recognises it by its path.
+  Status name_tables() {
+    std::map<std::size_t, std::string> renamed;
+    for (std::size_t i = 0; i < files_.size(); ++i) {
+      std::string& table = files_[i].options.type;
+      if (table.empty() || is_own_type_name(catalog_->schema(), table)) continue;
+      if (tabular::file_stem(files_[i].path) != table) renamed[i] = table;
+      table.clear();
+    }
+    if (renamed.empty()) return Unit{};
+    for (const InputFile& file : files_) BRAID_TRY(inputs_.keep(file.path));
+    LoadInputs trial(static_cast<Call&>(inputs_));
+    for (const auto& [i, table] : renamed)
+      trial.rename(files_[i].path, table + format_suffix_of(files_[i].path));
+    LoadOptions unkeyed = load_;  // a retry needs the types too
+    unkeyed.key.clear();
+    // The load itself reports any error.
+    const Result<Inference> found = Inference::for_graph(trial, files_, graph_, unkeyed);
+    for (const auto& [i, table] : renamed) files_[i].options.type = table;
+    if (!found) return Unit{};
+    for (const LoadStep& step : found->proposal().plan) {
+      if (renamed.contains(step.source) && step.role != LoadStep::Role::kForeignKey &&
+          !step.options.type.empty())
+        files_[step.source].options.type = step.options.type;
     }
     return Unit{};
   }
 
   Result<RowTypes> types_in_rows() {
     const InputFile& file = files_.front();
-    if (!has("rows") || files_.size() > 1 || !file.options.type.empty() ||
+    if (!has("rows") || has("tables") || files_.size() > 1 || !file.options.type.empty() ||
         !may_be_one_table(file.path))
       return RowTypes::kNone;
     // Nothing else could give the types.

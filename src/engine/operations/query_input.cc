@@ -7,6 +7,7 @@
 
 #include "base/util/error_reason.h"
 #include "braid/schemaless.h"
+#include "engine/statements/parameter_notation.h"
 #include "formats/json/json.h"
 #include "query/lang/cypher/errors.h"
 #include "query/lang/gq/lexer.h"
@@ -114,6 +115,7 @@ Status split_query(Call& call, const Graph& graph, QueryInput& input) {
   }
   BRAID_ASSIGN(input.script, engine::Script::of(sent, input.parameters));
   const Language language = input.script->language();
+  engine::note_plain_json(input.parameters, language);
   const bool has_no_name = engine::has_scripts(language) ||
                            (language == Language::kGq && engine::is_bare_gq(input.text));
   // The name of a domain operation's mutation is left to the engine.

@@ -5,6 +5,7 @@
 #include <bit>
 
 #include "engine/statements/front_end.h"
+#include "engine/statements/parameter_notation.h"
 #include "engine/statements/pattern_probes.h"
 #include "engine/statements/procedures/command_statement.h"
 #include "engine/statements/procedures/graph_procedure.h"
@@ -13,6 +14,7 @@
 #include "query/lang/cypher/schema_command.h"
 #include "query/lang/gq/lower.h"
 #include "query/plan/analysis.h"
+#include "query/plan/given_values.h"
 #include "query/plan/optimizer/guards.h"
 #include "query/runtime/context.h"
 
@@ -50,6 +52,7 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     }
     BRAID_ASSIGN(statement, cypher::compile(query.text, schema, procedures, built_in_procedures));
     statement.may_skip_errors = true;
+    algebra::find_given_values(statement);
     if (!schema.is_schemaless()) add_arrow_warnings(statement, schema);
     if (statement.relation.empty() && statement.mode != algebra::Statement::Mode::explain) {
       BRAID_ASSIGN(out->schema_command_, cypher::schema_command_of(query.text));
@@ -124,6 +127,8 @@ Result<std::vector<datum::Datum>> CompiledQuery::bind(const Parameters& paramete
     if (!value) return value.error().with("parameter", name);
     out.push_back(*std::move(value));
   }
+  if (const auto notation = notation_of(parameters))  // GivenValue::notation
+    out.push_back(datum::Datum::integer(static_cast<std::int64_t>(*notation)));
   return out;
 }
 

@@ -6,6 +6,7 @@
 #include "base/util/coding.h"
 #include "base/value/value_text.h"
 #include "engine/statements/front_end.h"
+#include "engine/statements/parameter_notation.h"
 #include "engine/statements/script.h"
 #include "engine/statements/script_scanner.h"
 
@@ -47,8 +48,9 @@ base::Digest statement_digest(const QueryText& query, const Parameters& paramete
   writer.bytes(query.digested.value_or(query.text));
   writer.bytes(query.name);
   writer.u8(static_cast<std::uint8_t>(query.place));
-  writer.varint(parameters.size());
+  writer.varint(parameters.size() - parameters.count(kNotationParameter));
   for (const auto& [name, value] : parameters) {
+    if (name == kNotationParameter) continue;  // a retry may use another interface
     std::string json;
     columnar::append_json(json, value);
     writer.bytes(name);

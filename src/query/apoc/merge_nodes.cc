@@ -98,7 +98,7 @@ class NodeMerger {
         BRAID_ASSIGN(value, combined(present, value));
       }
       runtime::GraphWriter::PropertyName name{text};
-      BRAID_TRY(call_.writer().set_property(into, name, std::move(value), /*is_copied=*/true));
+      BRAID_TRY(call_.writer().set_property(into, name, std::move(value)));
     }
     for (const Computed& vector : vectors) BRAID_TRY(follow_text(vector, into));
     return call_.writer().remove_absorbed(from, into);
@@ -147,7 +147,7 @@ class NodeMerger {
     Datum value = text_in(text) == text_in(vector.other_text) ? vector.other_vector : Datum();
     if (value.is_null() && present.is_null()) return Unit{};
     runtime::GraphWriter::PropertyName name{vector.name};
-    return call_.writer().set_property(into, name, std::move(value), /*is_copied=*/true);
+    return call_.writer().set_property(into, name, std::move(value));
   }
 
   Result<Datum> combined(const Datum& first, const Datum& second) {

@@ -341,6 +341,8 @@ struct ProcedureCall {
   const ProcedureSignature* built_in = nullptr;
 };
 
+struct GivenValue;
+
 // A write reads all of its input before it changes anything, and makes all of its changes before
 // the next operator reads.
 
@@ -359,6 +361,8 @@ struct Create {
     SourceSpan span = {};
     /// A list of strings, which follow `labels`.
     std::optional<Expression> dynamic_labels = {};
+    /// The `properties` that come from parameters (given_values.h). Null: none.
+    std::shared_ptr<const GivenValue> given = {};
   };
   std::vector<Element> elements;
   /// For MERGE, which could never match a null property.
@@ -386,6 +390,8 @@ struct Update {
     std::optional<Slot> so_far = {};
     /// The properties that are read from that slot. Empty: any.
     std::vector<std::string> so_far_names = {};
+    /// The parts of `value` that come from parameters (given_values.h). Null: none.
+    std::shared_ptr<const GivenValue> given = {};
   };
   std::vector<Item> items;
 };

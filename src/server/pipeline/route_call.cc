@@ -424,7 +424,7 @@ Status RouteCall::send_value(Value body, int status, const net::Headers& headers
                              std::string_view end) {
   const Route* const route = permissions_->route;
   const bool is_typed = route != nullptr && route->has_extended_json && flag(api::kTypedValues);
-  std::string bytes = is_typed ? api::extended_json(body) : json::to_text(body);
+  std::string bytes = is_typed ? api::extended_json(body) : json::to_exact_text(body);
   if (!is_inner_) body = Value();  // the client may be slow
   BRAID_TRY(send(status, headers, bytes.append(end)));
   value_ = std::move(body);

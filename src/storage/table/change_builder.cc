@@ -11,10 +11,13 @@
 
 #include "base/util/assert.h"
 #include "base/util/references.h"
+#include "base/value/document.h"
 #include "base/value/document_text.h"
+#include "base/value/restored_type.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 #include "storage/schema/default_value.h"
+#include "storage/schema/schemaless.h"
 #include "storage/state/keys.h"
 #include "storage/table/built_table.h"
 #include "storage/table/conflict_terms.h"
@@ -26,6 +29,31 @@
 
 namespace braid::table {
 namespace {
+
+// A merge changes values, and keeps their types.
+Status keep_stored_types(const RowWrite& write, const RowImage& stored, RowImage& row) {
+  const Value::Object& given = schemaless_properties(row);
+  std::optional<Value::Object> kept;
+  for (std::size_t i = 0; i < given.names.size(); ++i) {
+    const Value& value = given.values[i];
+    const Value* const model = columnar::find_member(schemaless_properties(stored), given.names[i]);
+    if (model == nullptr || value == *model) continue;
+    Result<Value> restored = columnar::restore_type(value, *model, {columnar::Notation::kLoad});
+    if (!restored) {
+      return row_error(
+                 ErrorCode::type_error,
+                 fmt::format("the property {}: {}", given.names[i], restored.error().message()),
+                 *write.type, write.ordinal, stored.id)
+          .with("field", given.names[i])
+          .with("remedy", "correct the value, or change its type with <mode replace>"_refs);
+    }
+    if (*restored == value) continue;
+    if (!kept) kept = given;
+    kept->values[i] = *std::move(restored);
+  }
+  if (kept) row.values[schema::kPropertiesProperty] = *std::move(kept);
+  return Unit{};
+}
 
 // The row that a write makes of nothing: takes its ends and values.
 Status make_fresh(RowWrite& write, RowImage& row) {
@@ -392,6 +420,7 @@ Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& st
                        *write.type, write.ordinal, stored.row.id)
           .with("remedy", "give the new edge another id");
     }
+    if (mode == WriteMode::merge) BRAID_TRY(keep_stored_types(write, stored.row, change.row));
     complete_schemaless_row(change.row, mode == WriteMode::merge ? &stored.row : nullptr);
     note_kept_keys(stored.row, change);
   } else if (mode == WriteMode::merge) {

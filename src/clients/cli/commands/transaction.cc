@@ -10,6 +10,7 @@
 #include "engine/operations/groups/multi_graph.h"
 #include "engine/operations/query_input.h"
 #include "engine/operations/words.h"
+#include "engine/statements/parameter_notation.h"
 #include "engine/statements/stored_rows.h"
 #include "formats/json/json.h"
 
@@ -69,6 +70,10 @@ Result<Request> read_request(Context& context) {
     request.statements.push_back(
         {request.graphs.members()[index].name, text, parameters,
          engine::language_in_transaction(text, ops::stated_language(own))});
+    auto& statement = request.statements.back();
+    engine::note_plain_json(
+        statement.parameters,
+        statement.language.value_or(engine::detect_language(text, Language::kGq)));
   }
   for (const std::string& word : arguments.texts(kWith)) BRAID_TRY(request.graphs.add(word));
   words = arguments.texts(kVersions);

@@ -12,6 +12,7 @@
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
 #include "engine/operations/text/text.h"
+#include "formats/json/result_json.h"
 
 namespace braid::ops {
 namespace {
@@ -209,7 +210,7 @@ Value error_value(const Error& error) {
 
 std::string json_line(const Value& value, bool safe_integers) {
   std::string out;
-  columnar::append_json(out, value, {.safe_integers = safe_integers});
+  json::append_result(out, value, safe_integers);
   out += '\n';
   return out;
 }

@@ -13,6 +13,7 @@
 #include "base/value/value_text.h"
 #include "engine/operations/text/error_text.h"
 #include "engine/operations/text/text.h"
+#include "formats/json/result_json.h"
 #include "formats/output/field_text.h"
 
 namespace braid::ops {
@@ -145,7 +146,7 @@ Status write_json(const ExportSink& sink, const QueryResult& result, bool safe_i
   out += ",\"rows\":[";
   for (std::size_t row = 0; row < result.rows.size(); ++row) {
     if (row > 0) out += ',';
-    columnar::append_json(out, Value(row_object(result, row)), {.safe_integers = safe_integers});
+    json::append_result(out, Value(row_object(result, row)), safe_integers);
     BRAID_TRY(sink(out));
     out.clear();
   }

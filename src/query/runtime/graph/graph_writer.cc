@@ -229,18 +229,17 @@ bool GraphWriter::has_property(Element element, std::string_view name) {
   return !value || !value->is_null();
 }
 
-Status GraphWriter::set_property(Element element, PropertyName& name, Datum value, bool is_copied) {
+Status GraphWriter::set_property(Element element, PropertyName& name, Datum value) {
   if (!value.is_null() || has_property(element, name.text)) ++counts_.properties_set;
-  return write_property(element, name, std::move(value), is_copied);
+  return write_property(element, name, std::move(value));
 }
 
-Status GraphWriter::write_property(Element element, PropertyName& name, Datum value,
-                                   bool is_copied) {
+Status GraphWriter::write_property(Element element, PropertyName& name, Datum value) {
   if (element != last_.element || last_.draft->is_deleted) BRAID_TRY(graph_.check_exists(element));
   const schema::RecordType& type = graph_.table_of(element).type();
   if (name.type != &type) resolve(name, type);
   if (type.is_schemaless) {
-    if (!is_copied) BRAID_TRY(check_schemaless_value(value, name.text));
+    BRAID_TRY(check_schemaless_value(value, name.text));
   } else if (name.declared == nullptr && value.is_null()) {
     return Unit{};
   } else if (name.declared == nullptr || !is_stored_as_is(value, name.declared->type)) {

@@ -52,10 +52,10 @@ class GraphWriter {
   Status inherit_id(Element edge, Element replaced);
   /// What reading the property gives once it has been set to this value.
   Result<Datum> stored_form(Element element, std::string_view name, const Datum& value);
-  /// Null removes the property. `is_copied`: the value was read from another node or edge.
-  Status set_property(Element element, PropertyName& name, Datum value, bool is_copied = false);
+  /// Null removes the property.
+  Status set_property(Element element, PropertyName& name, Datum value);
   /// set_property() for a caller that adds to counts() itself.
-  Status write_property(Element element, PropertyName& name, Datum value, bool is_copied = false);
+  Status write_property(Element element, PropertyName& name, Datum value);
   /// Whether removing it counts as a change.
   bool has_property(Element element, std::string_view name);
   Status set_labels(Element node, const std::vector<std::string>& labels, bool are_present);

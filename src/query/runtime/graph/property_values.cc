@@ -86,11 +86,13 @@ Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std:
 Status check_schemaless_value(const Datum& value, std::string_view name) {
   if (value.is(Type::list)) {
     for (const Datum& element : value.elements()) BRAID_TRY(check_schemaless_value(element, name));
+  } else if (value.is(Type::map)) {
+    for (const auto& entry : value.entries()) BRAID_TRY(check_schemaless_value(entry.second, name));
   }
-  if (value.type() < Type::map || value.type() > Type::path) return Unit{};
+  if (!value.is_element() && !value.is(Type::path)) return Unit{};
   return invalid_property(
-      name, fmt::format("the property {} cannot hold a {}; store booleans, numbers, strings, "
-                        "temporal values, or lists of these",
+      name, fmt::format("the property {} cannot hold a {}; store properties() or elementId() of a "
+                        "node or relationship instead",
                         name, name_of(value.type())));
 }
 

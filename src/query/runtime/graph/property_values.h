@@ -17,8 +17,7 @@ Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std:
 /// Whether the value certainly fits the type and is read back unchanged. A quick test.
 bool is_stored_as_is(const Datum& value, const columnar::PropertyType& declared);
 
-/// `type_error` for what openCypher does not allow in a property: maps, nodes, edges and paths,
-/// also inside lists.
+/// `type_error` for a node, edge or path, also inside a list or map.
 Status check_schemaless_value(const Datum& value, std::string_view name);
 
 }  // namespace braid::runtime

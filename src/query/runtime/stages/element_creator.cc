@@ -15,7 +15,8 @@ ElementCreator::ElementCreator(Context& context, const algebra::Create::Element&
       element_(element),
       rejects_nulls_(rejects_nulls),
       derived_ids_(rejects_nulls ? context.graph.changes().derived_ids.get() : nullptr),
-      kind_{element.labels} {
+      kind_{element.labels},
+      types_(context) {
   if (!element.properties || element.properties->kind != Expression::Kind::map) return;
   const std::vector<std::string>& names = element.properties->names;
   names_.reserve(names.size());
@@ -63,7 +64,10 @@ Result<Element> ElementCreator::write(std::size_t row, Element source, Element t
   if (!names_.empty() || values_.empty()) return created;
   const Datum map = (*values_.front())[row];
   if (!map.is(Type::map)) return datum::wrong_type("a pattern", "a Map of properties", map);
-  for (const auto& [text, value] : map.entries()) {
+  Datum::Map entries;
+  const bool may_be_element = map.find("@id") != nullptr;
+  if (may_be_element) types_.remove_element_members(element_.given, entries = map.entries());
+  for (const auto& [text, value] : may_be_element ? entries : map.entries()) {
     GraphWriter::PropertyName name{text};
     BRAID_TRY(assign(created, name, value));
   }
@@ -84,6 +88,11 @@ Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, 
                         fmt::format("MERGE can never match the property {}, which is null or "
                                     "NaN; assign it with SET instead",
                                     name.text));
+  }
+  if (types_.applies_to(element_.given)) {
+    const TypeKeeper::Given given = member_of(element_.given, name.text);
+    BRAID_ASSIGN(value, rejects_nulls_ ? types_.keep_in_pattern(given, created, name.text, value)
+                                       : types_.keep(given, created, name.text, value));
   }
   if (rejects_nulls_) context_.writer->add_to_pattern(name.text, value);
   if (!value.is_null()) ++context_.writer->counts().properties_set;

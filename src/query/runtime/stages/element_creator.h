@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "query/runtime/context.h"
+#include "query/runtime/stages/type_keeper.h"
 
 namespace braid::runtime {
 
@@ -42,6 +43,7 @@ class ElementCreator {
   std::vector<std::pair<GraphWriter::PropertyName, std::size_t>> names_;
   std::vector<ColumnPointer> values_;
   ColumnPointer dynamic_labels_;
+  TypeKeeper types_;
 };
 
 }  // namespace braid::runtime

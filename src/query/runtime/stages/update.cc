@@ -9,6 +9,7 @@
 #include "query/runtime/eval/primitives.h"
 #include "query/runtime/graph/element_map.h"
 #include "query/runtime/stages/stage.h"
+#include "query/runtime/stages/type_keeper.h"
 
 namespace braid::runtime {
 namespace {
@@ -20,9 +21,10 @@ struct PendingUpdate {
   struct Assigned {
     Datum value;
     const UpdateItem* item = nullptr;
-    bool is_copied = false;
     /// Whether a replacement had removed the stored value before the first assignment.
     bool follows_replacement = false;
+    /// Whether the value is null because a replacement lacks the property.
+    bool is_dropped = false;
   };
   Element element = kNoElement;
   std::pmr::map<std::string, Assigned> assigned;
@@ -62,6 +64,7 @@ class UpdateStage final : public Stage {
       : Stage(context, op),
         items_(details<algebra::Update>().items),
         may_keep_columns_(items_.size() <= kColumnsMax && are_items_independent(items_)),
+        types_(context),
         memory_(context.budget) {}
 
   void reset(const Batch& argument) override {
@@ -146,7 +149,10 @@ class UpdateStage final : public Stage {
     if (columns_.empty()) return Unit{};
     std::vector<GraphWriter::PropertyName> names(items_.size());
     for (std::size_t i = 0; i < names.size(); ++i) names[i].text = items_[i].names[0];
-    return take_columns([&](std::size_t i, Element target, Datum value) {
+    return take_columns([&](std::size_t i, Element target, Datum value) -> Status {
+      if (const UpdateItem& item = items_[i]; types_.applies_to(item.given)) {
+        BRAID_ASSIGN(value, types_.keep(item.given, target, item.names[0], std::move(value)));
+      }
       context_.writer->set_span(items_[i].span);
       return context_.writer->set_property(target, names[i], std::move(value));
     });
@@ -259,10 +265,10 @@ class UpdateStage final : public Stage {
     if (item.kind == UpdateItem::Kind::set_property)
       return assign(update, item.names[0], {value, &item});
     BRAID_ASSIGN(Datum::Map entries, entries_of(value, "SET", context_.graph));
+    types_.remove_element_members(item.given, entries);
     const bool replaces = item.kind == UpdateItem::Kind::replace_properties;
     if (replaces) discard_assigned(update, item, entries);
-    for (auto& [name, entry] : entries)
-      BRAID_TRY(assign(update, name, {std::move(entry), &item, value.is_element()}));
+    for (auto& [name, entry] : entries) BRAID_TRY(assign(update, name, {std::move(entry), &item}));
     if (replaces) update.replaced_by = &item;
     return Unit{};
   }
@@ -275,7 +281,7 @@ class UpdateStage final : public Stage {
     }
     for (auto& [name, assigned] : update.assigned) {
       if (!assigned.value.is_null()) ++context_.writer->counts().properties_set;
-      assigned = {{}, &item, false, assigned.follows_replacement};
+      assigned = {{}, &item, assigned.follows_replacement, true};
     }
   }
 
@@ -292,22 +298,31 @@ class UpdateStage final : public Stage {
     return is_new ? memory_.grow(kEntryBytes + name.size()) : Status(Unit{});
   }
 
+  Status keep_type(Element element, const std::string& name, PendingUpdate::Assigned& assigned) {
+    const UpdateItem& item = *assigned.item;
+    if (assigned.is_dropped || !types_.applies_to(item.given)) return Unit{};
+    const bool is_one = item.kind == UpdateItem::Kind::set_property;
+    BRAID_ASSIGN(assigned.value, types_.keep(is_one ? item.given : member_of(item.given, name),
+                                             element, name, std::move(assigned.value)));
+    return Unit{};
+  }
+
   Status write(PendingUpdate update) {
     GraphWriter& writer = *context_.writer;
     if (const UpdateItem* const item = update.replaced_by) {
       BRAID_TRY(located(context_.graph.check_exists(update.element), item->span));
       BRAID_ASSIGN(const Datum::Map old, context_.graph.properties(update.element));
       for (const auto& entry : old) {
-        const auto [at, is_new] =
-            update.assigned.try_emplace(entry.first, PendingUpdate::Assigned{{}, item});
+        const auto [at, is_new] = update.assigned.try_emplace(
+            entry.first, PendingUpdate::Assigned{{}, item, false, true});
         if (is_new || at->second.follows_replacement) ++writer.counts().properties_set;
       }
     }
     for (auto& [text, assigned] : update.assigned) {
       GraphWriter::PropertyName name{text};
+      BRAID_TRY(located(keep_type(update.element, text, assigned), assigned.item->span));
       writer.set_span(assigned.item->span);
-      BRAID_TRY(located(writer.write_property(update.element, name, std::move(assigned.value),
-                                              assigned.is_copied),
+      BRAID_TRY(located(writer.write_property(update.element, name, std::move(assigned.value)),
                         assigned.item->span));
     }
     for (const UpdateItem* const item : update.label_changes) {
@@ -329,6 +344,7 @@ class UpdateStage final : public Stage {
   std::pmr::monotonic_buffer_resource arena_{kArenaBytes};
   std::vector<PendingUpdate> pending_;
   ElementMap positions_;
+  TypeKeeper types_;
   datum::Reservation memory_;
 };
 

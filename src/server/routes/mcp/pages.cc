@@ -56,7 +56,7 @@ class PagedList {
             api::field_error("page_token", "is not in the list; start again without it"));
     }
     const std::size_t wanted = std::min(size, begin + limit);
-    std::size_t bytes = json::to_text(body_).size();
+    std::size_t bytes = json::to_exact_text(body_).size();
     std::size_t end = begin;
     while (end < wanted && bytes <= kReadResultBytesMax) bytes += bytes_of(end++);
     while (end > begin && bytes + token_bytes(end) > kReadResultBytesMax) bytes -= bytes_of(--end);
@@ -80,7 +80,7 @@ class PagedList {
   const Value::List& entries() const { return lists_.front().second; }
   std::size_t bytes_of(std::size_t index) const {
     std::size_t bytes = 0;
-    for (const auto& each : lists_) bytes += json::to_text(each.second[index]).size() + 1;
+    for (const auto& each : lists_) bytes += json::to_exact_text(each.second[index]).size() + 1;
     return bytes;
   }
   /// For the page that begins with this entry.
@@ -103,7 +103,7 @@ bool cut_list(Value::Object& holder, std::string_view name, std::size_t bytes_ma
   Value::List kept;
   std::size_t bytes = 0;
   for (const Value& entry : member<Value::List>(holder, name)) {
-    bytes += json::to_text(entry).size() + 1;
+    bytes += json::to_exact_text(entry).size() + 1;
     if (bytes > bytes_max) break;
     kept.push_back(entry);
   }

@@ -230,7 +230,7 @@ Status send_subscription(server::Call& call, const Value& id, const Value& meta,
                      object({{"_meta", meta}, {"notifications", Value::Object()}})),
         response,
         notification("notifications/cancelled", object({{"_meta", meta}, {"requestId", id}}))}) {
-    events += fmt::format("{}{}\n\n", kEventStart, json::to_text(message));
+    events += fmt::format("{}{}\n\n", kEventStart, json::to_exact_text(message));
   }
   return call.exchange().send(200, {{"Content-Type", "text/event-stream"}}, events);
 }

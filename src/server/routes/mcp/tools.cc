@@ -152,10 +152,10 @@ Value tool_result(Answer answer, const Vocabulary& words) {
   const bool is_error = answer.status >= 400;
   Value body = is_error ? object({{"status", answer.status}, {"error", answer.body}})
                         : std::move(answer.body);
-  std::string printed = json::to_text(body);
+  std::string printed = json::to_exact_text(body);
   if (printed.find(api::own_marker()) != std::string::npos) {
     body = reworded(body, words);
-    printed = json::to_text(body);
+    printed = json::to_exact_text(body);
   }
   const Value text = object({{"type", "text"}, {"text", std::move(printed)}});
   return object(

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the values that a statement writes as they were given in its parameters. Only those can
+// have lost their types on the way (runtime/stages/type_keeper.h).
+// Layer: plan. Threads: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "query/plan/relation.h"
+
+namespace braid::algebra {
+
+/// Which parts of a value come from parameters. Of a list, it describes each element.
+struct GivenValue {
+  enum class Origin : std::uint8_t {
+    computed,  ///< by a function of a parameter, which passes on only the members of lists and maps
+    parameter,
+    members,  ///< a map literal, of which only `members` do
+  };
+  Origin origin = Origin::parameter;
+  std::map<std::string, std::shared_ptr<const GivenValue>, std::less<>> members = {};
+  /// The position of the parameter that names the notation. It follows those of the statement, and
+  /// is absent if their types are exact.
+  std::size_t notation = 0;
+};
+
+/// Null if that member of the map does not come from a parameter.
+std::shared_ptr<const GivenValue> member_of(const std::shared_ptr<const GivenValue>& map,
+                                            std::string_view name);
+
+/// Sets `given` in each item of an Update and each element of a Create.
+void find_given_values(Statement& statement);
+
+}  // namespace braid::algebra
