@@ -9,6 +9,7 @@
 
 #include "braid/graph.h"
 #include "braid/history.h"
+#include "braid/warning.h"
 
 namespace braid {
 

@@ -36,4 +36,5 @@
 #include "braid/storage.h"
 #include "braid/temporal.h"
 #include "braid/value.h"
+#include "braid/warning.h"
 #include "braid/work.h"

@@ -22,7 +22,7 @@ class Graph;
 struct EmbeddingOptions {
   /// The base URL, such as "http://127.0.0.1:8080/v1". "/embeddings" is appended if it is missing.
   std::string url = {};
-  /// Used where `@embed` names no model. If both are empty, the request names none.
+  /// For the first vector of a property, and for BackfillOptions::all. Empty: a request names none.
   std::string model = {};
   /// Sent as a bearer token, unless it is empty.
   std::string api_key = {};
@@ -45,7 +45,8 @@ struct BackfillReport {
 struct BackfillOptions {
   /// Node types. Empty: all that have an `@embed` property.
   std::vector<std::string> types = {};
-  /// Also recomputes the vectors that are not null.
+  /// Also recomputes the vectors that are not null, and makes the configured model theirs unless
+  /// the schema declares one.
   bool all = false;
   /// At least 1.
   std::uint64_t rows_per_commit = 1'024;

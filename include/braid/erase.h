@@ -11,6 +11,7 @@
 
 #include "braid/graph.h"
 #include "braid/job_types.h"
+#include "braid/warning.h"
 
 namespace braid {
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "braid/warning.h"
 
 namespace braid {
 
@@ -34,7 +35,7 @@ struct ExportReport {
   /// The paths of the files that were written.
   std::vector<std::string> files;
   /// Facts that the user should know, such as characters that the format cannot hold.
-  std::vector<std::string> warnings;
+  std::vector<Warning> warnings;
 };
 
 /// Sends one file to the sink. `bad_request` for an unknown type, or for a table format unless the

@@ -165,6 +165,9 @@ struct WriteOptions {
   /// a discard and a join fail with `read_set_changed` if their source is at another one. It is no
   /// part of the replay identity, which has the revision as written.
   std::optional<CommitId> resolved = {};
+  /// For a load or a statement: the computed vectors (embedding.h) that it gives belong to their
+  /// texts, and are stored as they are.
+  bool given_vectors = false;
 };
 
 struct RefreshOptions;
@@ -229,10 +232,9 @@ struct Receipt {
   bool replayed = false;
   /// One for each operation of a Transaction, in order.
   std::vector<DomainResult> results = {};
-  /// The vectors (embedding.h) that were not computed because no endpoint is configured, and those
-  /// that stayed although they may belong to another text. Neither count is stored for a replay.
+  /// The vectors (embedding.h) that were not computed because no endpoint is configured. The count
+  /// is not stored for a replay.
   std::uint64_t vectors_missing = 0;
-  std::uint64_t vectors_stale = 0;
   friend bool operator==(const Receipt&, const Receipt&) = default;
 };
 
@@ -269,6 +271,8 @@ struct QueryOptions {
   /// Of the temporary files of sorts, joins and aggregates that exceed `memory_bytes_max`; beyond
   /// it, `resource_limit`. 0: nothing is written to disk.
   std::uint64_t temporary_bytes_max = std::uint64_t{32} << 30U;
+  /// Lets a vector search omit the nodes whose texts have no computed vector yet.
+  bool partial_search = false;
 };
 
 /// Rows of one type that a commit touched.

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "braid/graph_types.h"
+#include "braid/warning.h"
 
 namespace braid {
 
@@ -102,7 +103,7 @@ struct RowHistory {
   /// an update without `before`.
   bool is_truncated = false;
   /// Not empty if the id selected a schemaless row that lacks the given label.
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
 };
 
 struct TagInfo {

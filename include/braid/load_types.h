@@ -12,6 +12,7 @@
 
 #include "braid/error.h"
 #include "braid/result.h"
+#include "braid/warning.h"
 
 namespace braid {
 
@@ -47,7 +48,7 @@ struct LoadProgress {
 
 /// A value was ambiguous or lost precision.
 struct LoadWarning {
-  /// A stable name, such as "time_unit".
+  /// The code of the warning, such as "title_rows".
   std::string kind;
   /// Says how the value was read, and names the option that settles it.
   std::string message;
@@ -57,6 +58,7 @@ struct LoadWarning {
   std::string column = {};
   /// Internal: `message` for an interface that has other names for the options.
   std::string marked = {};
+  WarningClass warning_class = WarningClass::kNote;
 };
 
 /// A row that cannot be loaded.

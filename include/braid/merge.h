@@ -14,6 +14,7 @@
 #include "braid/graph_types.h"
 #include "braid/history.h"
 #include "braid/progress.h"
+#include "braid/warning.h"
 
 namespace braid {
 
@@ -188,7 +189,7 @@ struct MergeResult {
   RowPairs duplicates = {};
   /// Of review::discard() and review::join(), the selected rows that lack the given label. Of a
   /// merge, the sums that have turned negative. A replayed result has none.
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
   /// The conflicts that a strategy has resolved, and that were too many to list in `conflicts`.
   std::uint64_t unlisted_conflicts = 0;
   /// Of a revert. A replayed result has none.
@@ -242,7 +243,7 @@ struct SchemaResult {
   /// Without a commit if the branch has this schema already.
   Receipt receipt = {};
   /// They tell of texts that have no vector, or one that may be stale (embedding.h).
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
 };
 
 }  // namespace braid

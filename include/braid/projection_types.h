@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "braid/history.h"
+#include "braid/warning.h"
 
 namespace braid {
 
@@ -107,7 +108,7 @@ struct Lineage {
   /// Cleanup has removed the files of a bulk write that may have written the row.
   bool is_truncated = false;
   /// Not empty if the id selected a schemaless row that lacks the given label.
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
 };
 
 /// Selects pairs of the transitive closure of an edge type that is marked @transitive.

@@ -16,6 +16,7 @@
 #include "braid/procedure.h"
 #include "braid/result.h"
 #include "braid/value.h"
+#include "braid/warning.h"
 
 namespace braid {
 
@@ -42,7 +43,7 @@ struct QueryResult {
   std::vector<std::string> columns;
   std::vector<std::vector<Value>> rows;
   /// What the run itself noticed, such as a CSV row with extra fields. See also query_warnings.h.
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
   /// All 0 in a replay.
   StatementCounts counts = {};
   /// The plan of a PROFILE statement under Caller::has_bolt_results, one operator in each line.

@@ -11,17 +11,17 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "braid/warning.h"
 
 namespace braid {
 
 // A warning of a comparison begins with its line and column. There are none for a statement that
 // does not compile, or that the caller may not run. Neither function runs the statement.
 
-std::vector<std::string> query_warnings(const Snapshot& snapshot, std::string_view text,
-                                        const Parameters& parameters, Language language);
+std::vector<Warning> query_warnings(const Snapshot& snapshot, std::string_view text,
+                                    const Parameters& parameters, Language language);
 /// For a statement that is given to Graph::execute() with these options.
-std::vector<std::string> mutation_warnings(const Graph& graph, std::string_view text,
-                                           const Parameters& parameters,
-                                           const MutateOptions& options);
+std::vector<Warning> mutation_warnings(const Graph& graph, std::string_view text,
+                                       const Parameters& parameters, const MutateOptions& options);
 
 }  // namespace braid

@@ -18,6 +18,7 @@
 
 #include "braid/graph.h"
 #include "braid/review_types.h"
+#include "braid/warning.h"
 
 namespace braid::review {
 

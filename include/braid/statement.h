@@ -10,6 +10,7 @@
 
 #include "braid/result.h"
 #include "braid/value.h"
+#include "braid/warning.h"
 
 namespace braid {
 
@@ -50,7 +51,7 @@ class QueryCursor {
   /// The next batch of rows; empty after the last. After an error, every call returns that error.
   Result<std::vector<std::vector<Value>>> next();
   /// QueryResult::warnings, for the rows so far.
-  const std::vector<std::string>& warnings() const;
+  const std::vector<Warning>& warnings() const;
 
  private:
   std::unique_ptr<engine::CursorCore> core_;

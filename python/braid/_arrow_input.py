@@ -16,7 +16,7 @@ from ._command import Pieces
 from ._dictionaries import decimal_digits
 from ._frames import require, require_pyarrow
 from ._values import items_of
-from ._wording import warn
+from ._wording import labelled, warn
 
 _BATCH_BYTES = 1 << 20
 _SAMPLE_ROWS = 64
@@ -225,8 +225,9 @@ def with_index(frame: Any, keeps_unnamed: bool) -> Any:
             frame.insert(0, name, values)
         elif len(index) > 0 and (name is None or not values.equals(pandas.Index(frame[name]))):
             cause = "has no name" if name is None else f"differs from the column {name!r}"
-            warn(f"the frame's index {cause}, and was not loaded; name it with rename_axis(), or "
-                 "drop it with reset_index(drop=True)", errors.LoadWarning)
+            warn(labelled(f"the frame's index {cause}, and was not loaded; name it with "
+                          "rename_axis(), or drop it with reset_index(drop=True)",
+                          "skipped_column"), errors.LoadWarning)
     return frame
 
 

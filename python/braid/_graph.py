@@ -41,7 +41,9 @@ def _warnings_in(notices: Iterable[str]) -> Iterator[str]:
         elif notice.startswith('{"warning"'):
             with contextlib.suppress(ValueError):  # a header escapes more than JSON does
                 members = json.loads(notice)
-                yield members.get("message", members["warning"])
+                text = members.get("message", members["warning"])
+                is_of_load = "kind" in members
+                yield _wording.labelled(text, members["kind"], members["class"]) if is_of_load else text
 
 
 def _with_text_ids(fields: Options) -> Options:

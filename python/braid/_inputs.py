@@ -20,7 +20,7 @@ from ._braid import expand_paths
 from ._command import PIECE_BYTES, fields_of, file_pieces
 from ._network_input import Network
 from ._rows import Rows
-from ._wording import warn
+from ._wording import labelled, warn
 
 _ALIASES = {"skip": "skip_column", "format": "input_format", "from_": "from"}
 _DETECTED = {"input_format": "detect", "date_order": "detect", "time_unit": "default"}
@@ -246,7 +246,7 @@ class Inputs(contextlib.ExitStack):
             raise errors.NotFoundError("the file does not exist: its name has a null character")
         files, notes = expand_paths(names)
         for note in notes:
-            warn(_label(note), errors.LoadWarning)
+            warn(labelled(_label(note), "skipped_table"), errors.LoadWarning)
         folders = tuple(os.path.join(name, b"") for name in names if os.path.isdir(name))
         self.parts += (Part(Kind.FILE, readable(os.fsdecode(file)), _label(file), settings,
                             body_name if files == names else None,

@@ -14,7 +14,7 @@ from ._command import Command, Source, fields_of
 from ._inputs import Inputs, Kind, Part, readable, split_options
 from ._rows import Plan, Receipt, Step
 from ._sources import Target, earlier_sources, sources_of
-from ._wording import warn
+from ._wording import labelled, warn
 
 Send = Callable[[Command], Response]
 _SMALL_LOAD_ROWS = 1 << 18
@@ -47,11 +47,12 @@ def report(body: Options, parts: list[Part]) -> None:
         file = each["file"] if len(parts) > 1 or each["file"] != parts[0].name else ""
         is_wanted = each["file"] not in empty or each["kind"] == "empty_table"
         if is_wanted and (each["kind"] != "wrapped_json" or each["file"] in files):
-            warn(": ".join(filter(None, [file, each["column"], each["warning"]])),
-                 errors.LoadWarning)
+            text = ": ".join(filter(None, [file, each["column"], each["warning"]]))
+            warn(labelled(text, each["kind"], each["class"]), errors.LoadWarning)
     if rows := body["bad_rows"]:
         first = {name: value for name, value in rows[0].items() if name != "text"}
-        warn(f"bad rows skipped: {len(rows)}; the first: {first}", errors.LoadWarning)
+        warn(labelled(f"bad rows skipped: {len(rows)}; the first: {first}", "rejected_rows"),
+             errors.LoadWarning)
 
 
 def receipt_of(body: Options, parts: list[Part]) -> Receipt:
@@ -139,10 +140,6 @@ def _run_parts(send: Send, fields: Options, inputs: Inputs, target: Target) -> O
     try:
         return _run_anywhere(send, fields, sources, inputs.parts, target)
     except errors.IdempotencyConflictError:
-        if "tables" in (fields["auto"] or ()):  # earlier versions took each key for its type
-            with contextlib.suppress(errors.IdempotencyConflictError):
-                auto = [choice for choice in fields["auto"] if choice != "tables"]
-                return run(send, {**fields, "auto": auto}, sources)
         for earlier, is_whole in earlier_sources(inputs.parts, target):
             with contextlib.suppress(errors.IdempotencyConflictError):
                 own = {**fields, "auto": None} if is_whole else fields

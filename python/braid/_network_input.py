@@ -9,7 +9,7 @@ from typing import Any
 from . import errors
 from ._backend import Options, given
 from ._braid import to_json
-from ._wording import warn
+from ._wording import labelled, warn
 
 
 def _key_value(key: Any) -> Any:
@@ -54,8 +54,8 @@ class Network:
                     f"the nodes {owners[node_id]!r} and {node!r} both have the id {node_id!r}",
                     remedy="use networkx.relabel_nodes(graph, repr)")
         if graph.graph.keys() - {"name"}:
-            warn("the attributes of the graph itself were not loaded: "
-                 + ", ".join(map(str, graph.graph)), errors.LoadWarning)
+            warn(labelled("the attributes of the graph itself were not loaded: "
+                          + ", ".join(map(str, graph.graph)), "skipped_table"), errors.LoadWarning)
 
     def _nodes(self) -> Iterator[tuple[Any, list[str], Options, bool]]:
         """The last member says whether the node itself becomes the property `id`."""

@@ -140,6 +140,11 @@ def in_python(value: Any, caller: str = "") -> Any:
     return _spelled(value, append)
 
 
+def labelled(text: str, code: str, warning_class: str = "note") -> str:
+    """Ends a warning as the engine does. The code must be in src/base/util/warning_codes.h."""
+    return f"{text} [{warning_class}: {code}]"
+
+
 def warn(text: str, category: type[Warning]) -> None:
     """Points at the caller of the package."""
     frame, level = sys._getframe(), 1

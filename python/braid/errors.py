@@ -207,16 +207,32 @@ class CorruptError(Error):
     code = "corrupt"
 
 
-class QueryWarning(UserWarning):
-    """A statement ran, but probably has a mistake, such as a comparison that is never true."""
+class _Warning(UserWarning):
+    def _label(self) -> tuple[str, str]:
+        kind, _, code = str(self).rpartition(" [")[2].removesuffix("]").partition(": ")
+        return (kind, code) if kind in ("note", "doubt") else ("note", "")
+
+    @property
+    def code(self) -> str:
+        """The stable name of the warning, such as "unknown_label"."""
+        return self._label()[1]
+
+    @property
+    def warning_class(self) -> str:
+        """The class is "note" if the result is right and complete, and otherwise "doubt"."""
+        return self._label()[0]
 
 
-class LoadWarning(UserWarning):
-    """A loaded value was ambiguous or lost precision, or rows were skipped."""
+class QueryWarning(_Warning):
+    """A statement ran, but probably has a mistake, such as a label that no node has."""
 
 
-class ExportWarning(UserWarning):
-    """The format cannot hold everything that the graph has."""
+class LoadWarning(_Warning):
+    """A load says how it read a file or a value, or that it skipped rows."""
+
+
+class ExportWarning(_Warning):
+    """An export says what to know about its files."""
 
 
 _KINDS: dict[str, type[Error]] = {

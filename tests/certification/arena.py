@@ -9,9 +9,9 @@ import families
 import journal
 import tracing
 from checks import demand
-from model import MARKS_FORMAT, Model
+from model import FORMAT, Model
 
-FIXTURES = {1: "fixture1", 2: "fixture2", MARKS_FORMAT: "fixture"}  # by format
+FIXTURES = {"main": "fixture1", "keys": "fixture2", "side": "fixture"}  # their folders
 
 
 class Arena:
@@ -27,36 +27,38 @@ class Arena:
         for family in [*families.BASE, *families.FAMILIES]:
             for name, text in family.files.items():
                 (folder / name).write_text(text)
-        self.models, self.hashes = {}, {}  # by format
-        for number in FIXTURES:
-            self.make_fixture(number)
-        self.model, self.anchors = self.models[MARKS_FORMAT], self.hashes[MARKS_FORMAT]
+        self.models, self.hashes = {}, {}  # by fixture
+        for name in FIXTURES:
+            self.make_fixture(name)
+        self.model, self.anchors = self.models["side"], self.hashes["side"]
         self.records_count = len(journal.read(folder, store="fixture"))
         self.inventories, self.traces = {}, {}
         self.prepared = {}       # name of a family with a setup: the model after that
         self.origin = "fixture"  # what `graph` was last copied from
 
-    def make_fixture(self, number):
+    def make_fixture(self, name):
         program, folder = self.program, self.folder
         program.ask(["init", "graph", "--schema", "schema.pg", "--json"], folder)
         model, hashes = Model(), {}
-        for step in families.FIXTURES[number]:
+        for step in families.FIXTURES[name]:
             program.ask(step.arguments(), folder)
             model = step.expected(model)
-        demand(checks.format_of(folder) == number, "format", f"the fixture of format {number}")
         checks.check_rows(checks.rows_now(program, folder), model, "the fixture")
         for branch in model.branches:
             hashes |= checks.check_history(program, folder, model, branch, {})
-        (folder / "graph").rename(folder / FIXTURES[number])
-        self.models[number], self.hashes[number] = model, hashes
+        if name != "side":
+            model.format = FORMAT - 1
+            checks.stamp(folder, model.format)
+        (folder / "graph").rename(folder / FIXTURES[name])
+        self.models[name], self.hashes[name] = model, hashes
 
     def prepare(self, family):
         """Makes the fixture of a family with a setup, once, and leaves `graph` alone."""
         if family.name in self.prepared:
             return
-        folder, model = self.folder / f"setup-{family.name}", self.models[family.format]
+        folder, model = self.folder / f"setup-{family.name}", self.models[family.fixture]
         shutil.rmtree(folder, ignore_errors=True)
-        shutil.copytree(self.folder / FIXTURES[family.format], folder / "graph")
+        shutil.copytree(self.folder / FIXTURES[family.fixture], folder / "graph")
         for step in family.setup:
             for name, text in step.files.items():
                 (folder / name).write_text(text)
@@ -81,7 +83,7 @@ class Arena:
             self.prepare(family)
             self.copy_fixture(f"setup-{family.name}/graph")
         else:
-            self.copy_fixture(FIXTURES[family.format])
+            self.copy_fixture(FIXTURES[family.fixture])
 
     def copy_fixture(self, name="fixture"):
         shutil.rmtree(self.folder / "graph", ignore_errors=True)
@@ -96,7 +98,7 @@ class Arena:
         if family.setup:
             self.prepare(family)
             return self.prepared[family.name]
-        return None if family.name == "init" else self.models[family.format]
+        return None if family.name == "init" else self.models[family.fixture]
 
     def after(self, family):
         return Model() if family.name == "init" else family.expected(self.before(family))
@@ -161,11 +163,10 @@ class Arena:
         program, folder, branch = self.program, self.folder, family.branch
         after, retry = self.after(family), retry or self.retry
         if self.raises_format(family):
-            checks.check_format(folder)
-        warnings = []
-        seen = self.look(family, after, warnings)
+            checks.check_format(folder, FIXTURES[family.fixture])
+        seen = self.look(family, after)
         if family.revises and not family.has_key:
-            receipt, was_there = None, self.is_recovered(family, seen, warnings)
+            receipt, was_there = None, self.is_recovered(family, seen)
             retry(family)
         else:
             receipt, was_there = retry(family)
@@ -179,16 +180,14 @@ class Arena:
             demand(was_there and answered == receipt, "answered", f"{answered}, then {receipt}")
         if receipt and not family.is_invisible:
             # What was only confirmed is not published before the next writer comes.
-            may_lag = all(warnings) or (family.route == "confirmed" and not answered)
+            may_lag = family.route == "confirmed" and not answered
             demand(seen == was_there or (was_there and may_lag), "seen",
                    f"seen: {seen}, there: {was_there}")
         if not seen:
-            warnings = []
-            demand(self.look(family, after, warnings), "seen", "not even after the retry")
-            demand(not any(warnings), "seen", "readers are warned after the retry")
+            demand(self.look(family, after), "seen", "not even after the retry")
         if branch in after.branches:
             checks.check_history(program, folder, after, branch,
-                                 {} if family.name == "init" else self.hashes[family.format])
+                                 {} if family.name == "init" else self.hashes[family.fixture])
         checks.check_verify(program, folder)
         files = checks.tidy(program, folder)
         expected = self.inventories.setdefault(family.name, files)
@@ -202,19 +201,18 @@ class Arena:
             demand(is_same, "rebuilt", f"{receipt}, then {again}")
         return was_there
 
-    def is_recovered(self, family, seen, warnings):
+    def is_recovered(self, family, seen):
         """Whether a change without a receipt is there once a writer has recovered the log."""
         self.program.ask(families.IDLE_WRITER, self.folder)
         is_there = self.look(family, self.after(family))
         demand(is_there or not checks.receipt_in(self.answer), "answered", "and it is not there")
-        demand(seen == is_there or (is_there and all(warnings)), "seen",
-               f"seen: {seen}, there: {is_there}")
+        demand(seen == is_there, "seen", f"seen: {seen}, there: {is_there}")
         return is_there
 
-    def look(self, family, after, warnings=None):
+    def look(self, family, after):
         """What a reader sees: all of the change, or nothing. Gives which."""
         more = family.uses_keys, family.revises
-        state = checks.rows_now(self.program, self.folder, family.branch, warnings, *more)
+        state = checks.rows_now(self.program, self.folder, family.branch, *more)
         if state == checks.expected_rows(after, family.branch, *more):
             return True
         before = self.before(family)

@@ -9,7 +9,7 @@ import struct
 
 import journal
 from families import SCHEMA
-from model import rows_of
+from model import FORMAT, rows_of
 from program import Failed
 from tracing import DRAWN
 
@@ -19,13 +19,13 @@ NAMES = {
     "typed": "an error has a code, an answer is JSON",
     "works": "what is asked after the fault succeeds",
     "state": "rows, keys, schemas, tags, branches and commits are all of before, or all of after",
-    "seen": "a reader sees no change that is not there; one that is, or hears why not yet",
+    "seen": "a reader sees the change if it is there, and otherwise does not",
     "answered": "what was answered before the fault is there, with that receipt",
     "receipt": "the retry with the same key gives the receipt; again, the same one",
     "decided": "the fault's place decides whether the change is there",
     "chain": "the log's hashes line up, for a reader that shares no code; old commits keep theirs",
     "outbox": "one event a commit, in their order, without a hole, each naming its branch's last",
-    "format": "the format is 2 or 12 before any record needs that, and no higher than is needed",
+    "format": "the graph has the current format before the log has a new record",
     "time": "no commit is older than one before it",
     "takeover": "the next writer finishes what was confirmed, and clears away what was not",
     "verify": "verify finds nothing",
@@ -45,9 +45,8 @@ def demand(holds, name, text):
         raise Failed(name, text)
 
 
-def rows_now(program, folder, branch=None, warnings=None, with_keys=False, with_revisions=False):
-    """{branch: its rows}, of one branch or of all; those not asked for are None. No graph: None.
-    `warnings` gets, for each command, whether it said that it withholds the last changes."""
+def rows_now(program, folder, branch=None, with_keys=False, with_revisions=False):
+    """{branch: its rows}, of one branch or of all; those not asked for are None. No graph: None."""
     answers = [program.run(["branch", "list", "graph", "--json"], folder)]
     if answers[0].error == "not_found":
         return None
@@ -61,8 +60,6 @@ def rows_now(program, folder, branch=None, warnings=None, with_keys=False, with_
         state[REVISIONS] = revisions_now(program, folder, list(state), answers)
     if with_keys:
         state[KEYS] = keys_now(program, folder, answers)
-    if warnings is not None:
-        warnings += ["are not visible yet" in answer.err for answer in answers]
     return state
 
 
@@ -151,12 +148,7 @@ def check_journal(folder, model):
     except (AssertionError, ValueError, IndexError, KeyError, struct.error) as error:
         raise Failed("chain", f"the independent reader says: {error}") from None
     check_records(records, model)
-    allowed = {model.format}
-    if any(record.kind == journal.TRUNCATION for record in records.values()):
-        allowed = {max(model.format, 6)}
-    elif (folder / "graph/archive").exists():
-        allowed.add(max(model.format, 6))  # the format is raised before the record is written
-    demand(format_of(folder) in allowed, "format", f"{format_of(folder)}, not {allowed}")
+    demand(format_of(folder) in (model.format, FORMAT), "format", str(format_of(folder)))
     return records
 
 
@@ -181,11 +173,16 @@ def format_of(folder):
     return found and int(found[1])
 
 
-def check_format(folder):
-    """Of the graph as the fault left it: the next writer could put the format right."""
-    for position, record in journal.read_survivors(folder).items():
-        demand((format_of(folder) or 0) >= record.format, "format",
-               f"{format_of(folder)}, and the record at {position} needs format {record.format}")
+def stamp(folder, number):
+    path = folder / "graph/FORMAT"
+    path.write_text(re.sub(r"format: \d+", f"format: {number}", path.read_text()))
+
+
+def check_format(folder, fixture):
+    """Judges the graph as the fault left it, since the next writer could put the format right."""
+    added = journal.read_survivors(folder).keys() - journal.read(folder, store=fixture).keys()
+    demand(not added or format_of(folder) == FORMAT, "format",
+           f"{format_of(folder)}, and the log has the new records {added}")
 
 
 def check_key_history(program, folder, model, records):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Every kind of change that Braid knows, as data: its command, what it must do, how it is refused.
 
-A new kind of change is one more entry of FAMILIES. Its `format` selects the graph that it starts
+A new kind of change is one more entry of FAMILIES. Its `fixture` selects the graph that it starts
 from, which the steps in FIXTURES make. They are entries of the same form.
 A family's `setup` lists further steps of its own.
 """
@@ -13,7 +13,7 @@ import json
 import typing
 
 import journal
-from model import MARKS_FORMAT
+from model import FORMAT
 
 SCHEMA = """
 node Person { slug: String @key  name: String  note: String?  count: I64? }
@@ -69,8 +69,7 @@ class Family:
     route: str = "inline"              # "staged": by files of its own; "confirmed": large ones
     uses_keys: bool = False            # it has a key-value operation
     event: str = None                  # the outbox event of that operation, if it changes a key
-    format: int = MARKS_FORMAT         # of the graph that it starts from: a key of FIXTURES
-    undoes: bool = False               # its commit has marks, also without a branch
+    fixture: str = "side"              # the graph that it starts from: a key of FIXTURES
     setup: tuple = ()                  # steps between that graph and the command
     revises: bool = False              # it merges, or changes a schema, a tag or a pending merge
     source: str = None                 # the branch whose head becomes the second parent
@@ -94,10 +93,7 @@ class Family:
             after.commit(self.branch, f"key-{self.name}")
         if self.source:
             _, after.merges[f"key-{self.name}"] = before[self.source].history[-1]
-        if self.uses_keys or self.revises:
-            after.format = max(after.format, 2)
-        if self.undoes:
-            after.format = MARKS_FORMAT
+        after.format = FORMAT
         after.uses_keys |= self.uses_keys
         after.has_revisions |= self.revises
         if self.event:
@@ -127,7 +123,7 @@ def key_write(name, words, change, **fields):
     """`braid kv WORDS`. With -e among them it is a commit of the graph, too."""
     operation, *rest = words
     fields = {"event": f"kv.{operation}", "refused": (["--if-version", "99"], "stale_version"),
-              "format": 1, **fields}
+              "fixture": "main", **fields}
     return Family(name, ["kv", operation, "graph", *rest], change, commits="-e" in rest,
                   uses_keys=True, **fields)
 
@@ -193,8 +189,9 @@ KEYS = [
               lambda m: m.set_key("theme", "light", "mobile")),
 ]
 
-# By format. Creating a branch raises it to 12, so the other two have only main.
-FIXTURES = {1: [*BASE, LATER], 2: [*BASE, LATER, *KEYS], MARKS_FORMAT: [*BASE, *SIDE, LATER]}
+# Only `side` has a branch. The others are stamped with the previous format, so that the families
+# that start from them upgrade it.
+FIXTURES = {"main": [*BASE, LATER], "keys": [*BASE, LATER, *KEYS], "side": [*BASE, *SIDE, LATER]}
 
 
 # --- the families
@@ -338,7 +335,7 @@ RESOLVE = Family("resolve", ["branch", "resolve", "graph", CONFLICT, "--value", 
                  revises=True, setup=PENDING)
 ADD_INDEX = Family("schema_index", ["schema", "apply", "graph", "--schema", "indexed.pg"],
                    lambda m: setattr(m["main"], "schema", INDEXED_SCHEMA),
-                   files={"indexed.pg": INDEXED_SCHEMA}, revises=True, format=1)
+                   files={"indexed.pg": INDEXED_SCHEMA}, revises=True, fixture="main")
 CYPHER = """MATCH (gone:Person {slug: 'p4'}), (friend:Person {slug: 'p0'})
             MERGE (new:Person {slug: 'cy', name: 'Cy'})
             CREATE (new)-[:Knows]->(friend)
@@ -369,11 +366,11 @@ FAMILIES = [
     mutation("insert_edges", 'insert Knows { from: "p1", to: "p7" } '
                              'insert Lives { from: "young", to: "c1" }',
              lambda m: (m["main"].join("Knows", "p1", "p7"),
-                        m["main"].join("Lives", "young", "c1")), format=1),
+                        m["main"].join("Lives", "young", "c1")), fixture="main"),
     mutation("update_edges", 'update Knows set { note: "new" } where from = "p2"', relabel_edges),
     mutation("delete_nodes", 'delete Person where slug = "p4"',
              lambda m: m["main"].remove("Person", "p4")),
-    mutation("delete_edges", 'delete Lives where to = "c1"', drop_edges, format=1),
+    mutation("delete_edges", 'delete Lives where to = "c1"', drop_edges, fixture="main"),
     mutation("on_a_branch", 'delete City where slug = "c0"',
              lambda m: m["side"].remove("City", "c0"), "--branch", "side", branch="side"),
     mutation("fenced", 'insert City { slug: "fenced" }', lambda m: m["main"].put("City", "fenced"),
@@ -383,22 +380,23 @@ FAMILIES = [
                     m["main"].join("Knows", "lea", "p0", note="x"))),
     load("load_merge", node("Person", "p1", name="One") + node("City", "c7"),
          lambda m: (m["main"].put("Person", "p1", name="One"), m["main"].put("City", "c7")),
-         "--mode", "merge", format=1),
+         "--mode", "merge", fixture="main"),
     load("load_overwrite", edge("Lives", "p3", "c2"), overwrite_lives,
          "--mode", "overwrite", "--yes"),
     load("load_new_branch", node("City", "c8"), load_to_new_branch,
          "--branch", "fresh", "--from", "main", branch="fresh", first=lambda m: m.fork("fresh"),
-         format=1),
+         fixture="main"),
     load("load_staged", LONG_PEOPLE, long_people, route="staged"),
     load("load_staged_edges", "".join(edge("Knows", f"p{i % 12}", "p5", note=f"{i} {LONG}")
-                                      for i in range(30)), long_edges, route="staged", format=1),
+                                      for i in range(30)), long_edges, route="staged",
+         fixture="main"),
     Family("update_staged", ["mutate", "graph", "--yes", "--params-file", "long.json", "-e",
                              "query q($t: String) { update Person set { note: $t } }"],
            long_notes, files={"long.json": json.dumps({"t": LONG * 3})}, route="staged"),
     load("load_confirmed", "".join(node("Person", f"huge{i}", name="H", note=f"{i} {HUGE}")
                                    for i in range(17)), huge_people, route="confirmed"),
     Family("branch_create", ["branch", "create", "graph", "new"], lambda m: m.fork("new"),
-           refused=(["--from", "nowhere"], "not_found"), commits=False, format=1),
+           refused=(["--from", "nowhere"], "not_found"), commits=False, fixture="main"),
     Family("branch_delete", ["branch", "delete", "graph", "side", "--yes"],
            lambda m: m.branches.pop("side"), refused=WITHOUT_YES, commits=False),
     Family("optimize", ["optimize", "graph", "--all"], nothing, refused=None, has_key=False,
@@ -416,10 +414,10 @@ FAMILIES = [
     key_write("kv_batch_staged", FIRST_CAS + STAGED, staged_batch, files=STAGED_FILES,
               route="staged"),
     key_write("kv_delete", ["delete", "theme"], lambda m: m.keys.pop(("default", "theme")),
-              format=2),
-    key_write("kv_batch_format2", NEXT_CAS + SMALL, small_batch, refused=BY_THE_KEY, format=2),
-    key_write("kv_batch_staged_format2", NEXT_CAS + STAGED, staged_batch, files=STAGED_FILES,
-              route="staged", refused=BY_THE_KEY, format=2),
+              fixture="keys"),
+    key_write("kv_batch_later", NEXT_CAS + SMALL, small_batch, refused=BY_THE_KEY, fixture="keys"),
+    key_write("kv_batch_staged_later", NEXT_CAS + STAGED, staged_batch, files=STAGED_FILES,
+              route="staged", refused=BY_THE_KEY, fixture="keys"),
     merge("merge", merge_work, setup=SIDE_WORK),
     merge("merge_delete", merge_and_delete, "--delete-branch", setup=SIDE_WORK),
     merge("merge_schema", merge_schema, setup=SIDE_SCHEMA),
@@ -427,12 +425,12 @@ FAMILIES = [
     merge("merge_staged", lambda m: (merge_aside(m), long_people(m)), setup=SIDE_LONG,
           route="staged"),
     RESOLVE,
-    schema_change("schema_apply", "main", format=1),
+    schema_change("schema_apply", "main", fixture="main"),
     Family("tag_create", ["tag", "create", "graph", "v1"],
            lambda m: m.tags.update(v1=m["main"].history[-1][1]),
-           refused=(["--at", "nowhere"], "not_found"), commits=False, revises=True, format=1),
+           refused=(["--at", "nowhere"], "not_found"), commits=False, revises=True, fixture="main"),
     Family("revert", ["revert", "graph", "HEAD"],
-           lambda m: m["main"].nodes["Person", "p1"].pop("note"), format=1, undoes=True),
+           lambda m: m["main"].nodes["Person", "p1"].pop("note"), fixture="main"),
     Family("cherry_pick", ["cherry-pick", "graph", "side"], merge_aside),
     Family("cypher", ["mutate", "graph", "--lang", "cypher", "-e", CYPHER], cypher_writes),
     Family("apoc", ["mutate", "graph", "--lang", "cypher", "-e", APOC], cypher_writes),

@@ -10,7 +10,6 @@ import pathlib
 import re
 import struct
 
-from model import MARKS_FORMAT
 
 READER = pathlib.Path(__file__).resolve().parent.parent / "compat/v1/log/check.py"
 COMMITS = {2, 6}               # docs/formats/records.md: types of records, tags of sections
@@ -67,7 +66,6 @@ class Record:
     events: list = dataclasses.field(default_factory=list)
     commit: str = None
     parents: list = dataclasses.field(default_factory=list)  # positions
-    format: int = 1            # the lowest that may have the record: 1, 2 or 12
     created: Branch = None
     deleted: int = None        # incarnation of a branch
     # What it sets in the pending merge into main; None removes an entry.
@@ -174,8 +172,6 @@ def read_branch_change(record, body):
     branch = branch_of(body[1:])
     assert body[0] in (1, 2), "kind of a branch change"
     record.created, record.deleted = (branch, None) if body[0] == 1 else (None, branch.incarnation)
-    if branch.name.startswith(HIDDEN):
-        record.format = 2
 
 
 def ulid_text(data):
@@ -217,14 +213,10 @@ def record_of(data, position, digest):
         catalog, = struct.unpack_from("<Q", bound, at + 32)
         assert (catalog == position) == (SCHEMA in found), "the record with the schema"
         assert (parents == 2) == (MERGE in found), "number of parents"
-    if kind == TRANSACTION or (kind == INTENT_ARMED and KEY_OPERATION.search(found[BATCH])):
-        record.format = 2
     if kind == TRANSACTION:
         read_transaction(record, found)
     if kind == BRANCH_CHANGED:
         read_branch_change(record, found[BRANCH])
-    if MARKS in found:
-        record.format = MARKS_FORMAT
     return record
 
 

@@ -3,7 +3,7 @@
 
 import copy
 
-MARKS_FORMAT = 12  # docs/formats/directory.md
+FORMAT = 15  # docs/formats/directory.md
 
 
 class Image:
@@ -47,7 +47,7 @@ class Model:
     def __init__(self):
         self.branches = {"main": Image()}
         self.version = 0
-        self.format = 1
+        self.format = FORMAT
         self.uses_keys = False  # there was a key-value operation
         self.keys = {}         # (namespace, key): value; all branches share them
         self.key_history = []  # (idempotency key, kind of event) of each key-value commit
@@ -68,7 +68,6 @@ class Model:
 
     def fork(self, name, source="main"):
         self.branches[name] = copy.deepcopy(self.branches[source])
-        self.format = MARKS_FORMAT
 
     def set_key(self, key, value, namespace="default"):
         self.keys[namespace, key] = value

@@ -27,7 +27,7 @@ QUICK = [name for name in BY_NAME if name not in {
     "schema_index", "load_indexed",
     "insert_edges", "update_edges", "load_merge", "load_staged_edges", "load_confirmed",
     "fenced", "kv_put", "kv_cas", "kv_delete_absent", "kv_batch_staged", "kv_delete",
-    "kv_batch_format2", "kv_batch_staged_format2", "merge", "merge_schema", "merge_manual",
+    "kv_batch_later", "kv_batch_staged_later", "merge", "merge_schema", "merge_manual",
     "merge_staged", "resolve", "tag_create", "revert", "cherry_pick"}]
 
 

@@ -4,7 +4,6 @@ nothing. What lies is either the program, through a wrapper, or the disk. And th
 strike the call that it is told and no other, on a program whose every call is known."""
 
 import dataclasses
-import re
 import shutil
 import sys
 
@@ -24,18 +23,13 @@ from program import Failed
 FAMILY = FAMILIES[0]
 STAGED = next(family for family in FAMILIES if family.name == "load_staged")
 CLEANUP = next(family for family in FAMILIES if family.name == "cleanup")
-BATCH = next(family for family in FAMILIES if family.name == "kv_batch_format2")
+BATCH = next(family for family in FAMILIES if family.name == "kv_batch_later")
 FIRST_STAGED_BATCH = next(family for family in FAMILIES if family.name == "kv_batch_staged")
 FIRST_PUT = next(family for family in FAMILIES if family.name == "kv_put")
 MERGE = next(family for family in FAMILIES if family.name == "merge_delete")
 SCHEMA_CHANGE = next(family for family in FAMILIES if family.name == "schema_apply")
 TAG = next(family for family in FAMILIES if family.name == "tag_create")
-FIRST_BRANCH = next(family for family in FAMILIES if family.name == "branch_create")
-FIRST_UNDO = next(family for family in FAMILIES if family.name == "revert")
-PLAIN_WRITE = next(family for family in FAMILIES if family.name == "insert_edges")
 RESOLVE = next(family for family in FAMILIES if family.name == "resolve")
-WARN = "echo are not visible yet >&2"
-WARN_ONCE = f'[ "$1" != mutate ] || : >graph/retried; [ -e graph/retried ] || {WARN}'
 
 # name of the assertion: what a wrapper does before it hands over to the program ($BRAID)
 LIARS = {
@@ -70,7 +64,7 @@ def lie_about_a_change(arena, name):
     lie(arena, LIARS[name], lambda: arena.settle(FAMILY))
 
 
-def show_another_graph(arena, is_there, first=":"):
+def show_another_graph(arena, is_there):
     """Readers are shown a graph with the change if this one lacks it, and the other way round."""
     other = arena.folder / "other"
     if not is_there:
@@ -80,16 +74,8 @@ def show_another_graph(arena, is_there, first=":"):
     arena.fresh(FAMILY)
     arena.answer.write_text(arena.program.ask(FAMILY.arguments(), arena.folder).out
                             if is_there else "")
-    lie(arena, first + '\n[ "$1" != export ] || { shift 2; set -- export other "$@"; }',
+    lie(arena, '[ "$1" != export ] || { shift 2; set -- export other "$@"; }',
         lambda: arena.settle(FAMILY, landed=is_there))
-
-
-def kill_before_the_seal(arena, line):
-    """The change is synced, and readers lack it."""
-    arena.strike(FAMILY, crashes.answer_point(arena.trace(FAMILY)), tracing.KILL)
-    if arena.look(FAMILY, arena.after(FAMILY)):
-        raise tracing.Missed("an idle log seals itself")
-    lie(arena, line, lambda: arena.settle(FAMILY))
 
 
 def clean_nothing_up(arena):
@@ -198,27 +184,13 @@ def rebuild_without_keys(arena):
         lambda: checks.check_rebuilt(arena.program, arena.folder, arena.after(BATCH)))
 
 
-def stamp(arena, number):
-    path = arena.folder / "graph/FORMAT"
-    stamped = f"format: {number}\ngraph:" + " " * (number < 10)
-    path.write_text(re.sub(r"format: \d+\ngraph: ?", stamped, path.read_text()))
-
-
-def keep_the_format(arena, family, group, number=1):
-    """The process dies before that group is written, or after all, and the format is `number`."""
+def keep_the_format(arena, family, group):
+    """The process dies before that group is written, or after all, and the format is old."""
     checks.demand(arena.raises_format(family), "selftest", f"{family.name} raises no format")
     calls = arena.trace(family)
     arena.strike(family, [*crashes.groups(calls), crashes.answer_point(calls)][group], tracing.KILL)
-    stamp(arena, number)
+    checks.stamp(arena.folder, arena.before(family).format)
     arena.settle(family)
-
-
-def raise_the_format(arena, number):
-    checks.demand(arena.after(PLAIN_WRITE).format < number, "selftest", "the format is needed")
-    arena.fresh(PLAIN_WRITE)
-    stamp(arena, number)
-    arena.answer.write_bytes(b"")
-    arena.settle(PLAIN_WRITE)
 
 
 def sync_the_format_amiss(arena, family, is_late):
@@ -315,10 +287,6 @@ FAULTS = {
     "decided": lose_a_write,
     "decided: maintenance": clean_nothing_up,
     "seen: what was refused": lambda arena: show_another_graph(arena, is_there=False),
-    "seen: no warning": lambda arena: kill_before_the_seal(
-        arena, '[ "$1" != export ] || exec 2>/dev/null'),
-    "seen: always a warning": lambda arena: kill_before_the_seal(arena, WARN),
-    "seen: never": lambda arena: show_another_graph(arena, is_there=True, first=WARN_ONCE),
     "seen: not what was answered": lambda arena: show_another_graph(arena, is_there=True),
     "outbox: a hole": lambda arena: forge_records(arena, lambda commits: commits[1].events.clear()),
     "outbox: order": lambda arena: forge_records(arena, swap_events),
@@ -341,15 +309,8 @@ FAULTS = {
     "rebuilt: keys": rebuild_without_keys,
     "format: a transaction": lambda arena: keep_the_format(arena, FIRST_PUT, -1),
     "format: an intent": lambda arena: keep_the_format(arena, FIRST_STAGED_BATCH, -2),
-    "format: marks of a branch": lambda arena: keep_the_format(arena, FIRST_BRANCH, -1, 11),
-    "format: marks of an undo": lambda arena: keep_the_format(arena, FIRST_UNDO, -1, 11),
-    "format: raised without need": lambda arena: raise_the_format(arena, 2),
-    "format: raised to 12 without need": lambda arena: raise_the_format(arena, 12),
     "format: not synced": lambda arena: sync_the_format_amiss(arena, FIRST_PUT, is_late=False),
-    "format: 12 is not synced": lambda arena: sync_the_format_amiss(
-        arena, FIRST_UNDO, is_late=False),
-    "format: 12 is synced late": lambda arena: sync_the_format_amiss(
-        arena, FIRST_BRANCH, is_late=True),
+    "format: synced late": lambda arena: sync_the_format_amiss(arena, TAG, is_late=True),
     "takeover": leave_it_to_nobody,
     "time": lambda arena: forge_records(arena, make_older),
     "typed: any clock": take_any_clock,

@@ -3,7 +3,7 @@
 braid_test(compat JOIN storage LAYERS engine LIBS nlohmann_json::nlohmann_json LABELS unit)
 braid_python_tests(compat stored_names NO_BINARY)
 if(TARGET braid)
-  braid_python_tests(compat job kv blob merge modalities format3 format4 work)
+  braid_python_tests(compat job kv blob merge modalities format3 format4 work upgrade)
   file(GLOB readers CONFIGURE_DEPENDS v[5-9]/*/read_test.py v[1-9][0-9]/*/read_test.py)
   foreach(reader IN LISTS readers)
     cmake_path(GET reader PARENT_PATH folder)

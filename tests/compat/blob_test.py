@@ -31,9 +31,7 @@ class Blobs(StoredGraph):
         for statement in ('insert Doc { slug: "b", body: "base64:" }',
                           'delete Doc where slug = "b"'):
             self.write("mutate", "g", "-e", statement)
-        self.assert_format(1)
         self.write("optimize", "g", "--all")
-        self.assert_format(4)
         self.write("cleanup", "g", "--keep", "1", "--yes")
         self.assert_property(2)
 

@@ -24,7 +24,6 @@ class Format3(StoredGraph):
                 self.write("load", "g", "--data", "-", data=make.lines(rows("new")))
                 self.write("optimize", "g", "--all")
                 self.assert_rows(stored + rows("new"))
-                self.assert_format(3)
 
 
 if __name__ == "__main__":

@@ -29,7 +29,6 @@ class Format4(StoredGraph):
                                  self.column("commit", "log", "g", "--limit", "0"))
                 self.assertEqual([e["commit"] for e in self.claim("kv", "--domain", "kv")][::-1],
                                  self.column("commit", "log", "g", "--domain", "kv"))
-                self.assert_format(4)
                 self.assert_verifies()
 
     def test_stored_consumers_continue(self):
@@ -42,14 +41,12 @@ class Format4(StoredGraph):
         self.assertEqual([event["sequence"] for event in retried], [1, 2, 3, 4])
         self.assertEqual(self.claim("mail", "--branch", "main"), retried[2:])
 
-    def test_fixed_size_vectors_are_read_and_only_a_new_fragment_raises_the_format(self):
+    def test_fixed_size_vectors_are_read_and_rewritten(self):
         self.unpack(HERE / "v4/before.tar.gz")
         self.assert_rows(make.ROWS)
         more = [{"type": "Chunk", "data": {"slug": "e", "vector": [0.5, 0.5, 0.5]}}]
         self.write("load", "g", "--data", "-", data=lines(more))
-        self.assert_format(1)
         self.write("optimize", "g", "--all")
-        self.assert_format(4)
         self.assert_rows(make.ROWS + more)
 
     def test_null_vectors_take_no_room_in_loads_and_flushes(self):
@@ -60,7 +57,6 @@ class Format4(StoredGraph):
             rows = [{"type": "Chunk", "data": {"slug": f"n{i:04}"}} for i in range(count)]
             rows[7]["data"]["wide"] = [0.5] * 3072
             self.write("load", "g", "--data", "-", data=lines(rows))
-            self.assert_format(2 if count == 1000 else 4)
             self.write("optimize", "g", "--all")
             sizes = [file.stat().st_size for file in self.folder.glob("g/objects/fragments/*/*")]
             self.assertTrue(4 * 3072 < max(sizes) < 64 * count, sizes)

@@ -21,7 +21,6 @@ class Jobs(StoredGraph):
             done = self.write("job", *words.split(), "--as=compat", data=b"id,score\nfirst,0.5\n")
             self.assertTrue(done["replayed"])
         self.assertEqual(self.write("job", "resume", "g", "2", "--run")["nodes_updated"], 2)
-        self.assert_format(4)
         self.assert_verifies()
 
 

@@ -19,6 +19,7 @@ from tiers import sized
 
 BRAID = os.environ["BRAID_BINARY"]
 HERE = pathlib.Path(__file__).resolve().parent
+FORMAT = 15
 FORMAT_1 = [*sorted(HERE.glob("v1/*/graph.tar.gz")), HERE / "trailing/graph.tar.gz"]
 
 
@@ -50,7 +51,7 @@ class StoredGraph(unittest.TestCase):
     def column(self, name, *words):
         return [row[name] for row in json.loads(self.braid(*words, "--json"))["rows"]]
 
-    def assert_format(self, number):
+    def assert_format(self, number=FORMAT):
         self.assertEqual((self.folder / "g/FORMAT").read_text().splitlines()[1],
                          f"format: {number}")
 
@@ -79,7 +80,7 @@ class Format1(StoredGraph):
         self.assert_format(1)
 
         self.assertEqual(self.write("kv", "put", "g", "cursor", "1")["scope_version"], 1)
-        self.assert_format(2)
+        self.assert_format()
         self.assert_holds(exports, b"1")
 
         self.remove("state")
@@ -97,7 +98,7 @@ class Format1(StoredGraph):
                 with self.subTest(packed.parent.name, has_state=has_state):
                     self.check_key_value_writes(packed, has_state)
 
-    def test_graph_writes_keep_format_1(self):
+    def test_graph_writes_and_maintenance_succeed(self):
         for packed in FORMAT_1:
             with self.subTest(packed.parent.name):
                 self.unpack(packed)
@@ -106,14 +107,10 @@ class Format1(StoredGraph):
                 receipt = self.write("mutate", "g", "--fence", "99:99", "--yes",
                                      "-e", f"delete {node_type}")
                 self.assertIsNotNone(receipt["commit"])
-                self.assert_format(1)
+                self.assert_format()
                 self.write("optimize", "g", "--checkpoint")
                 self.write("cleanup", "g")
-                # Only this store has a nullable vector, whose new data files need format 4.
-                self.assert_format(4 if packed.parent.name == "graph" else 1)
                 self.write("cleanup", "g", "--keep", "1", "--yes")
-                # Only in these stores can a branch still merge with the expired deletion.
-                self.assert_format(12 if packed.parent.name in ("branches", "trailing") else 6)
                 self.assert_verifies()
 
 

@@ -6,7 +6,7 @@ import json
 import re
 import unittest
 
-from kv_test import FORMAT_1, HERE, StoredGraph
+from kv_test import FORMAT, FORMAT_1, HERE, StoredGraph
 from v2.merge import make
 
 
@@ -30,7 +30,6 @@ class Format1(Revisions):
         changed = re.sub(rb"(?m)^(node .*\{\n)", rb"\1  added_later: I32?\n", schema)
         changed += b"\nnode Added {\n  slug: String @key\n}\n"
         self.write("branch", "create", "g", "fresh")
-        self.assert_format(12)
         self.write("schema", "apply", "g", "--branch", "fresh", "--schema", "-", data=changed)
         self.write("mutate", "g", "--branch", "fresh", "-e", 'insert Added { slug: "new" }')
         # Into a branch of its own, because main may have a fence.
@@ -55,7 +54,7 @@ class Format1(Revisions):
     def test_a_tag_alone_raises_the_format(self):
         self.unpack(HERE / "v1/branches/graph.tar.gz")
         self.write("tag", "create", "g", "v1")
-        self.assert_format(2)
+        self.assert_format()
 
 
 class Format2(Revisions):
@@ -127,7 +126,7 @@ class Format2(Revisions):
     def test_maintenance_keeps_everything(self):
         self.write("optimize", "g", "--all")
         self.write("cleanup", "g", "--keep", "1", "--yes")
-        self.assert_as_made(disk_format=12)
+        self.assert_as_made(disk_format=FORMAT)
 
 
 class Format2FromCheckpoint(Format2):

@@ -25,7 +25,7 @@ class Modalities(StoredGraph):
         for command in ("series append g s --value 1", "broker publish g m --queue q"):
             self.unpack(FORMAT_1[0])
             self.write(*command.split())
-            self.assert_format(4)
+            self.assert_format()
             self.assert_verifies()
 
 

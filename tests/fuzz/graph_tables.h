@@ -51,8 +51,10 @@ inline Result<std::string> graph_rows(std::string_view text, InputFormat format,
   for (std::size_t i = 0; i < opened.tables->tables().size(); ++i) {
     BRAID_TRY(append_rows(*opened.tables, i, rows));
   }
-  for (const load::Warning& warning : warnings.all())
-    rows += load::published(warning).message + warning.column;
+  for (const load::Warning& warning : warnings.all()) {
+    BRAID_ASSIGN(const LoadWarning shown, load::published(warning));
+    rows += shown.message + warning.column;
+  }
   return rows;
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -67,11 +68,26 @@ class CachingFileSystem : public FileSystem {
   virtual std::shared_ptr<const void> pause_eviction() = 0;
   /// Removes expired and erased data from the cache, also from its parts that no process uses.
   virtual void prune() = 0;
+  /// For a write that reaches the cache's disk by another way. Evicts copies and repeats it while
+  /// it fails with `no_space`.
+  virtual Status with_room(const std::function<Status()>& write) = 0;
 };
 
 /// Null if the files are stored where they are read.
 inline CachingFileSystem* cache_of(FileSystem& files) {
   return dynamic_cast<CachingFileSystem*>(&files);
+}
+
+inline bool lacks_space(const Status& written) {
+  return !written && written.error().code() == ErrorCode::no_space;
+}
+
+/// CachingFileSystem::with_room(), or one attempt if there is no cache.
+template <class Write>
+Status with_room(FileSystem& files, const Write& write) {
+  Status written = write();
+  CachingFileSystem* const cache = lacks_space(written) ? cache_of(files) : nullptr;
+  return cache == nullptr ? written : cache->with_room(write);
 }
 
 /// CachingFileSystem::map_partly(), or map() if there is no cache.

@@ -19,12 +19,20 @@ enum Class : std::uint8_t {
   kOpenDoubt,
 };
 
+/// Bolt reports a warning with these.
+struct Neo4j {
+  std::string_view category = "GENERIC";
+  /// The name follows `Neo.ClientNotification.`. It is empty if Neo4j has no such warning.
+  std::string_view name = {};
+};
+
 struct Row {
   std::string_view code;
   Class kind;
   /// The field that settles or confirms the reading. It is empty if the input must be corrected.
   std::string_view option;
   std::string_view summary;
+  Neo4j neo4j = {};
 };
 
 inline constexpr Row kRows[] = {
@@ -45,7 +53,8 @@ inline constexpr Row kRows[] = {
     {"quotes", kNote, "quotes", "A quote that encloses no field was read as text."},
     {"repeated_header", kNote, "header", "Rows that repeat the header were skipped."},
     {"row_names", kNote, "columns", "The first field of each row was read as its name."},
-    {"skipped_column", kException, "", "A generated column was left out."},
+    {"short_row", kNote, "", "The fields that a short row lacks were read as null."},
+    {"skipped_column", kException, "", "A generated or nameless column was left out."},
     {"skipped_table", kException, "table",
      "A part of the file that is not a table of the load was left out."},
     {"sqlite_wal", kException, "",
@@ -76,7 +85,7 @@ inline constexpr Row kRows[] = {
     {"missing_values", kNote, "null", "A word for a missing value was read as null."},
     {"mixed_values", kNote, "rename", "A column has values of several types, and all were kept."},
     {"null_word", kNote, "null", "A word may or may not stand for a missing value."},
-    {"outer_spaces", kNote, "spaces", "Spaces around an unquoted value were removed."},
+    {"outer_spaces", kNote, "spaces", "A value or a name has spaces around it."},
     {"planned_type", kNote, "rename",
      "A value does not have the type that the plan has for its column."},
     {"stored_as_text", kNote, "rename", "Values that the file stores as text stay text."},
@@ -134,9 +143,73 @@ inline constexpr Row kRows[] = {
      "Some rows lack their key, so each load adds them again."},
     {"unknown_source", kOpenDoubt, "previous",
      "A refresh does not know which input supplied some rows."},
+    // Statements.
+    {"already_declared",
+     kNote,
+     "",
+     "An equal index or constraint exists.",
+     {"SCHEMA", "Schema.IndexOrConstraintAlreadyExists"}},
+    {"deleted_nodes", kNote, "", "A projection has nodes that the graph no longer has."},
+    {"other_type", kNote, "", "An answer is empty, and a property is compared with another type."},
+    {"replayed", kNote, "", "The idempotency key is committed, so the write was not run again."},
+    {"reversed_arrow", kNote, "", "No edge of a type leads in the direction of the pattern."},
+    {"rows_not_computed", kNote, "", "A change is committed, but the clauses after it failed."},
+    {"rows_unavailable", kNote, "", "A retry has its receipt, but not the rows of the first run."},
+    {"skipped_batch", kNote, "", "A batch failed, and `ON ERROR` let the statement succeed."},
+    {"skipped_index",
+     kNote,
+     "",
+     "A schemaless graph has the index without its declaration.",
+     {"SCHEMA"}},
+    {"unknown_label",
+     kNote,
+     "",
+     "No node has a label of the statement.",
+     {"UNRECOGNIZED", "Statement.UnknownLabelWarning"}},
+    {"unknown_property",
+     kNote,
+     "",
+     "No row has a property of the statement.",
+     {"UNRECOGNIZED", "Statement.UnknownPropertyKeyWarning"}},
+    {"unknown_type",
+     kNote,
+     "",
+     "No edge has a type of the statement.",
+     {"UNRECOGNIZED", "Statement.UnknownRelationshipTypeWarning"}},
+    {"unused_parameter",
+     kNote,
+     "",
+     "A parameter of a SPARQL query names no variable.",
+     {"UNRECOGNIZED"}},
+    // Merges and review.
+    {"equal_numbers", kOpenDoubt, "",
+     "Both sides set a number to the same value, which counts once."},
+    {"negative_sum", kOpenDoubt, "", "The merge rule `SUM` made a number negative."},
+    {"picked_refresh", kOpenDoubt, "",
+     "A cherry-picked refresh follows one that the branch lacks."},
+    {"unverified_names", kNote, "", "The labels and properties of a check were not looked up."},
+    // Commands.
+    {"derived_file", kNote, "", "`verify` found a problem that loses no rows."},
+    {"empty_schema", kNote, "", "The schema declares no node types."},
+    {"erasure_traces", kNote, "", "The named rows are erased, and related data remains."},
+    {"expired_history", kNote, "", "A list of changes begins where the retained history does."},
+    {"formula_text", kNote, "format", "A spreadsheet would run some text as a formula."},
+    {"idle_rule", kNote, "", "A part of a policy has no effect, which grants nothing more."},
+    {"lease_versions", kNote, "", "The bucket keeps a version of each lease renewal."},
+    {"next_step", kNote, "", "The message says how to go on."},
+    {"no_tls", kNote, "", "The connection to PostgreSQL is not encrypted.", {"SECURITY"}},
+    {"not_copied", kNote, "", "A copy lacks an index, or fails because it lacks a constraint."},
+    {"nothing_to_do", kNote, "", "The command found nothing to act on."},
+    {"omnigraph_ids", kNote, "ids", "The input was read with OmniGraph's ids."},
+    {"postponed", kNote, "", "A later command finishes the work that the message names."},
+    {"rejected_rows", kNote, "rejects", "Bad rows were skipped, as the caller asked."},
+    {"repaired", kNote, "", "Damage was repaired without a loss."},
+    {"skipped_damage", kNote, "", "A damaged file of a graph or backup was not used."},
+    {"source_changed", kNote, "", "The source has commits that are later than its copy."},
+    {"unverified_commits", kNote, "", "`verify` did not see the commits just before a crash."},
+    {"wrong_clock", kNote, "accept_clock", "The clock differs from the times of the last writes."},
     // Vectors.
     {"missing_vectors", kNote, "", "A text has no vector yet."},
-    {"stale_vectors", kNote, "", "A vector may belong to an earlier text."},
 };
 
 }  // namespace braid::base::warning_codes

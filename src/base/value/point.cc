@@ -87,19 +87,6 @@ Result<PointValue> parse_point(std::string_view text) {
       "expected a point such as SRID=4326;POINT (2.35 48.86) or SRID=9157;POINT Z (1 2 3)");
 }
 
-bool contains_point(const Value& value) {
-  const auto* const object = value.as<Value::Object>();
-  const Value::List* const children = object != nullptr ? &object->values : value.as<Value::List>();
-  if (children == nullptr) return value.tag() == Value::Tag::kPoint;
-  return std::ranges::any_of(*children, contains_point);
-}
-
-bool encoded_document_contains_point(std::string_view bytes) {
-  if (bytes.find(kPointPrefix) == std::string_view::npos) return false;
-  const Result<Value> document = decode_document(bytes);
-  return document && contains_point(*document);
-}
-
 }  // namespace braid::columnar
 
 namespace braid {

@@ -12,8 +12,6 @@
 
 namespace braid::columnar {
 
-/// The oldest disk format whose readers accept a stored point.
-inline constexpr std::uint32_t kPointFormat = 8;
 inline constexpr std::string_view kPointPrefix = "SRID=";
 
 /// The checks and the longitude of make_point(). Also replaces -0 by 0.
@@ -22,9 +20,5 @@ Result<PointValue> normalized(PointValue point);
 std::string point_text(const PointValue& point);
 /// Returns a normalized point. Errors: `type_error`.
 Result<PointValue> parse_point(std::string_view text);
-
-// These search lists and objects at any depth.
-bool contains_point(const Value& value);
-bool encoded_document_contains_point(std::string_view bytes);
 
 }  // namespace braid::columnar

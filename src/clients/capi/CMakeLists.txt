@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(capi ALONE DEPS util env value columns json datum runtime core statements operations procedures api local LIBS fmt::fmt)
+braid_layer(capi ALONE DEPS util env value columns json datum runtime core statements admin operations procedures api local LIBS fmt::fmt)
 target_compile_definitions(braid_capi PRIVATE BRAID_VERSION="${PROJECT_VERSION}")
 
 # braid_export_only(TARGET PATTERN): hides every symbol of a shared object that does not match.

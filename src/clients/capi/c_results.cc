@@ -103,7 +103,7 @@ bool braid_result_replayed(const braid_result* result) {
 bool braid_result_rows_unavailable(const braid_result* result) {
   // The warning is what a result keeps on every transport.
   return result != nullptr && result->table != nullptr &&
-         std::ranges::any_of(result->table->warnings, [](const std::string& warning) {
+         std::ranges::any_of(result->table->warnings, [](const Warning& warning) {
            return warning.starts_with("rows_unavailable:");
          });
 }

@@ -333,7 +333,7 @@ Result<Table> query_columns(const Snapshot& snapshot, const engine::QueryText& q
   const engine::CompiledQuery* const compiled = run->batched();
   if (compiled == nullptr) {
     BRAID_ASSIGN(engine::TypedResult rows, run->collect_with_types());
-    for (std::string& text : query_warnings(snapshot, query.text, parameters, query.language))
+    for (Warning& text : query_warnings(snapshot, query.text, parameters, query.language))
       rows.warnings.push_back(std::move(text));
     return Table::of(std::move(rows));
   }
@@ -350,7 +350,7 @@ Result<Table> query_columns(const Snapshot& snapshot, const engine::QueryText& q
       rows.front().push_back(table.cell(0, i));
     run->note_first_rows(rows);
   }
-  for (std::string& text : run->warnings()) table.warnings.push_back(std::move(text));
+  for (Warning& text : run->warnings()) table.warnings.push_back(std::move(text));
   return table;
 }
 

@@ -9,6 +9,7 @@
 #include "braid/cross_modal.h"
 #include "braid/storage.h"
 #include "clients/capi/column_query.h"
+#include "engine/admin/transfer/last_commits.h"
 #include "engine/api/domain_operations.h"
 #include "engine/api/response.h"
 #include "engine/core/access/permit.h"
@@ -211,7 +212,7 @@ Result<std::shared_ptr<Connection>> Connection::open(const std::string& location
   const env::Activity activity(env::Activity::Kind::kRequest);
   const CountedGraph opening;
   BRAID_ASSIGN(Graph graph, open_graph(location, schema, options));
-  if (options.read_only) BRAID_TRY(graph.awaits_recovery());  // waits for acknowledged commits
+  if (options.read_only) BRAID_TRY(engine::transfer::show_last_commits(graph));
   auto shared = std::make_shared<Shared>(std::move(graph), printable_location(location));
   if (!options.read_only && !is_storage_url(location) && !(schema && location == ":memory:"))
     shared->listener = local::listen_for_guests(shared->graph, location);

@@ -10,6 +10,7 @@
 #include "base/columns/arrow/array.h"
 #include "base/value/type.h"
 #include "braid/graph_types.h"
+#include "braid/warning.h"
 #include "engine/statements/result_types.h"
 
 namespace braid::capi {
@@ -50,7 +51,7 @@ struct Table {
 
   std::vector<std::string> columns = {};
   engine::StaticTypes declared = {};
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
   std::vector<Chunk> chunks = {};
 };
 

@@ -40,7 +40,7 @@ int run(const Arguments& arguments, Console& console) {
   Context context(arguments, console);
   const Result<int> done = engine::guarded([&] { return context.run(); });
   if (done) {
-    for (const std::string& warning : engine::take_storage_warnings()) context.note(warning);
+    for (const Warning& warning : engine::take_storage_warnings()) context.note(warning);
   }
   const Status flushed = console.flush();
   if (!done) {

@@ -70,8 +70,8 @@ void advance_after_command(const Context& context, Graph& graph) {
                                         graph, advance, "committed, safe to interrupt; ")
                                   : advance();
   if (advanced || advanced.error().detail("projection") == nullptr) return;
-  context.note("the command succeeded, but a projection was not advanced: " +
-               to_string(advanced.error()));
+  context.note("postponed", "the command succeeded, but a projection was not advanced: " +
+                                to_string(advanced.error()));
 }
 
 }  // namespace
@@ -101,7 +101,7 @@ Result<int> Context::run_on_directory() {
 }
 
 void Context::rebuild_state() {
-  note("the state store is damaged and is being rebuilt from the log; no data is lost");
+  note("repaired", "the state store is damaged and is being rebuilt from the log; no data is lost");
   if (arguments().session != nullptr) arguments().session->reset();
   OpenOptions open = open_options();
   open.process_name =
@@ -112,14 +112,6 @@ void Context::rebuild_state() {
   ignores_state_ = !graph || !graph->close();
 }
 
-void Context::catch_up(const Graph& graph) const {
-  const auto is_behind = graph.awaits_recovery();  // the first read repeats any error
-  if (!is_behind || !*is_behind) return;
-  note(
-      "the latest commits are not visible yet: their writer is stalled or has exited; if it has "
-      "exited, the next command that writes makes them visible");
-}
-
 Result<Graph> Context::reader(OpenOptions open) const {
   open.read_only = true;
   open.renew_state = ignores_state_;
@@ -128,7 +120,6 @@ Result<Graph> Context::reader(OpenOptions open) const {
   BRAID_ASSIGN(Graph graph, arguments().session != nullptr
                                 ? arguments().session->reader(open)
                                 : Graph::open(ops::graph_of(arguments()), open));
-  catch_up(graph);
   return graph;
 }
 
@@ -184,9 +175,9 @@ Status Context::close(Graph& graph) const {
         .with("cause", to_string(closed.error()))
         .with("remedy", "run \"braid verify\" before writing to the graph again");
   }
-  note(
-      "the command succeeded, but the log could not be closed: readers may not see the change "
-      "until the next command that writes");
+  note("postponed",
+       "the command succeeded, but the log could not be closed: readers may not see the change "
+       "until the next command that writes");
   return Unit{};
 }
 

@@ -34,8 +34,7 @@ class Context final : public ops::Call {
   bool is_confirmed() const { return is_confirmed_; }
 
   /// Waits briefly for acknowledged commits to become visible, and prints a note if they do not.
-  /// This and close() are for a command that opens the graph by other means.
-  void catch_up(const Graph& graph) const;
+  /// This is for a command that opens the graph by other means.
   /// A failure is only a note: the commit is durable, and a nonzero exit status would make scripts
   /// repeat it. The exception is `io_error` if the log file itself is lost.
   Status close(Graph& graph) const;

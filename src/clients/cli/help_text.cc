@@ -42,14 +42,15 @@ constexpr HelpGroup kOtherCommands[] = {
 
 /// Of the commands that read data files.
 constexpr HelpGroup kOptionGroups[] = {
-    {"Nodes, edges and columns",
+    {"Nodes and edges",
      "type from_column to_column from_type to_type create_nodes foreign_key skip_dangling "
-     "undirected reference id_column rename skip_column"},
+     "skip_hyperedges undirected reference id_column"},
     {"File layout",
      "input_format table json_rows delimiter quotes encoding header no_header skip_lines columns "
-     "total_row after_gap skip_hyperedges"},
-    {"Values",
-     "spaces decimal_mark date_order years_from time_unit truncate_times null list_delimiter ids"},
+     "total_row after_gap"},
+    {"Columns and values",
+     "rename skip_column spaces decimal_mark date_order years_from time_unit truncate_times null "
+     "list_delimiter ids"},
     {"Refresh", "strategy previous source"},
     {"RDF", "base rdf_graph"},
     {"Commit", "branch from if_commit if_version fence idempotency_key as purpose"},

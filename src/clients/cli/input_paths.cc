@@ -13,7 +13,7 @@ namespace braid::cli {
 Result<std::vector<std::string>> Context::expand_inputs(std::vector<std::string> names) const {
   BRAID_ASSIGN(load::InputPaths found, load::expand_input_paths(files(), names));
   if (!ops::wants_json(arguments())) {
-    for (const std::string& text : found.notes) note(ops::printable(text));
+    for (const std::string& text : found.notes) note("skipped_table", text);
   }
   return std::move(found.files);
 }

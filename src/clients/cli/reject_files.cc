@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/line_ends.h"
+#include "base/util/warnings.h"
 #include "engine/operations/load_report.h"
 #include "engine/operations/text/text.h"
 
@@ -153,7 +154,8 @@ Status RejectFiles::complete() {
 
 void RejectFiles::finish(const ops::Call& call) {
   if (const Status saved = complete(); !saved)
-    call.note("the files of --rejects may be incomplete: " + to_string(saved.error()));
+    call.note("rejected_rows",
+              "the files of --rejects may be incomplete: " + to_string(saved.error()));
   if (row_count_ > 0) call.notify(summary());
 }
 
@@ -166,11 +168,15 @@ std::vector<std::string> RejectFiles::paths() const {
 
 ops::Notice RejectFiles::summary() const {
   const std::vector<std::string> all = paths();
-  Value::Object value{{"warning", "kind", "rows_rejected", "reject_files"},
-                      {"some rows were rejected", "rejected_rows", row_count_,
-                       Value::List(all.begin(), all.end())}};
-  std::string text = fmt::format("warning: {} {} rejected:\n{}", row_count_,
-                                 row_count_ == 1 ? "row was" : "rows were", first_reasons_);
+  const Warning rejected = base::note(
+      "rejected_rows",
+      fmt::format("{} {} rejected", row_count_, row_count_ == 1 ? "row was" : "rows were"));
+  const std::string code(rejected.code());
+  Value::Object value{
+      {"warning", "kind", "rows_rejected", "reject_files", "code", "class"},
+      {"some rows were rejected", code, row_count_, Value::List(all.begin(), all.end()), code,
+       std::string(name_of(rejected.warning_class()))}};
+  std::string text = "warning: " + rejected + '\n' + first_reasons_;
   if (row_count_ > kBadRowsReported)
     text += fmt::format("  and {} more\n", row_count_ - kBadRowsReported);
   if (!discards_rows()) {

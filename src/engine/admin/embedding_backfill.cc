@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // backfill_embeddings(): finds the rows on one snapshot, and updates each as it is at its commit.
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,10 +17,13 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
+#include "storage/schema/vector_models.h"
 #include "storage/table/mutation_builder.h"
 #include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/commit/protection.h"
+#include "txn/merge/revision_lock.h"
+#include "txn/merge/schema_operation.h"
 #include "txn/write/callers_function.h"
 #include "txn/write/progress_counter.h"
 
@@ -59,13 +64,13 @@ Result<std::vector<const schema::NodeType*>> types_to_backfill(
 
 class Backfill {
  public:
-  Backfill(GraphCore& core, const BackfillOptions& options, const CallerPointer& caller)
-      : core_(core), options_(options) {
+  Backfill(GraphCore& core, const BackfillOptions& options, const Permit& permit)
+      : core_(core), options_(options), permit_(permit) {
     write_options_.branch = options.branch;
     write_options_.actor = options.actor;
     write_options_.purpose = options.purpose;
     write_options_.fence = options.fence;
-    write_options_.caller = caller;
+    write_options_.caller = permit.caller();
   }
 
   Result<BackfillReport> run() {
@@ -81,10 +86,15 @@ class Backfill {
         core_, callers_limits(write_options_.caller,
                               {default_query_memory_bytes(), 0, options_.cancellation}));
     vectors_->continue_after_refusals();
-    BRAID_ASSIGN(const auto snapshot, core_.snapshot(options_.branch, write_options_.caller));
+    BRAID_ASSIGN(auto snapshot, core_.snapshot(options_.branch, write_options_.caller));
     // Before the endpoint is asked for vectors that could not be committed.
     const manifest::Root& root = snapshot->root();
     BRAID_TRY(commit::check_unprotected(root.view(), root.position, snapshot->branch()));
+    if (options_.all) {
+      BRAID_TRY(types_to_backfill(snapshot->image().schema(), options_.types));
+      BRAID_TRY(change_models(gateway.writer(), snapshot->catalog()));
+      BRAID_ASSIGN(snapshot, core_.snapshot(options_.branch, write_options_.caller));
+    }
     BRAID_ASSIGN(const auto types, types_to_backfill(snapshot->image().schema(), options_.types));
     if (options_.stages) BRAID_TRY(begin_counting(snapshot->image(), types));
     for (const schema::NodeType* const type : types) {
@@ -98,11 +108,103 @@ class Backfill {
   }
 
  private:
-  /// What one build of a commit leaves out.
+  /// What one build of a commit leaves out, and the models that it records.
   struct Refusals {
     std::vector<Error> errors;
+    table::VectorGaps gaps;
     std::uint64_t rows = 0;
   };
+
+  static std::pair<TableId, std::size_t> place_of(const schema::NodeType& type,
+                                                  const schema::Embed& embed) {
+    return {type.id, static_cast<std::size_t>(&embed - type.embeds.data())};
+  }
+
+  /// The model that the vector is to have. Without a configured name, it keeps its own.
+  std::string next_model(const schema::NodeType& type, const schema::Embed& embed) const {
+    const std::string model = vectors_->default_model();
+    const auto is_own = [&](const std::string& name) {
+      return type.is_schemaless ? std::ranges::count(embed.index->labels, name) > 0
+                                : type.name == name;
+    };
+    const bool is_named =
+        model != schema::kEndpointsModel || core_.options().open.embedding->model == model;
+    const bool is_selected = options_.types.empty() || std::ranges::any_of(options_.types, is_own);
+    return embed.is_recorded && is_named && is_selected ? model : embed.model;
+  }
+
+  /// Commits the new models, so that no version has vectors of two.
+  Status change_models(const write::Writer& writer,
+                       const std::shared_ptr<const schema::Catalog>& catalog) {
+    const schema::ModelChoice choose = std::bind_front(&Backfill::next_model, this);
+    BRAID_ASSIGN(const auto next, schema::with_models(catalog, choose));
+    if (next == catalog) return Unit{};
+    BRAID_TRY(
+        permit_.check(need::on_target(Action::kSchemaApply, {}, options_.branch, "apply_schema")));
+    // A model that does not answer must not cost the present vectors.
+    for (const schema::NodeType& type : catalog->schema().node_types()) {
+      for (const schema::Embed& embed : type.embeds) {
+        const std::string model = choose(type, embed);
+        if (model == embed.model) continue;
+        BRAID_TRY(vectors_->vector_of("test", model, embed.dimensions));
+        BRAID_TRY(vectors_->fetch());
+        BRAID_TRY(vectors_->vector_of("test", model, embed.dimensions));
+      }
+    }
+    Result<Receipt> changed = [&] {
+      const merge::RevisionLock lock(core_.revision_mutex());
+      return merge::change_models(writer, choose, write_options_);
+    }();
+    if (!changed && changed.error().code() == ErrorCode::constraint_violation)
+      changed = replace_at_once(choose);
+    if (!changed) return changed.error();
+    // The rows that have only lost their vectors count when they get new ones.
+    const std::uint64_t nodes = replaced_.empty() ? 0 : changed->nodes_updated;
+    if (changed->commit) report_ = {nodes, 1, changed->commit};
+    return Unit{};
+  }
+
+  /// For vectors that cannot be null in between.
+  Result<Receipt> replace_at_once(const schema::ModelChoice& choose) {
+    write::WriteRequest request;
+    request.digest = base::sha256("embed\n");
+    request.vectors = vectors_;
+    request.plan = [&](const auto& catalog) -> Result<write::WriteRequest::Plan> {
+      BRAID_ASSIGN(auto next, schema::with_models(catalog, choose));
+      return write::WriteRequest::Plan{
+          [this, next](const table::Image& image) { return replace_all(image, next->schema()); },
+          write::WhenTouched::kPreparedOutside};
+    };
+    return core_.write(request, write_options_);
+  }
+
+  Result<table::BuiltChanges> replace_all(const table::Image& image, const schema::Schema& next) {
+    pending_ = {};
+    replaced_.clear();
+    table::MutationBuilder builder(image, {hash_salt_});
+    std::vector<table::FirstModel> models;
+    for (const schema::NodeType& type : next.node_types()) {
+      for (const schema::Embed& embed : type.embeds) {
+        const auto place = place_of(type, embed);
+        if (image.schema().node_type(type.id)->embeds[place.second].model == embed.model) continue;
+        replaced_.insert(place);
+        models.push_back({type.id, place.second, embed.model});
+        builder.read_table(type.id);
+      }
+      if (models.empty() || models.back().table != type.id) continue;
+      BRAID_TRY(image.scan(type.id, [&](const table::StoredRow& stored) -> Status {
+        table::RowImage row = stored.row;
+        for (const schema::Embed* const embed : table::embeds_of(type, row)) {
+          if (replaced_.contains(place_of(type, *embed)) && needs_update(type, *embed, row))
+            BRAID_TRY(update(type, *embed, row, builder));
+        }
+        return pending_.errors.empty() ? Status(Unit{}) : pending_.errors.front();
+      }));
+    }
+    BRAID_ASSIGN(table::BuiltChanges built, std::move(builder).finish());
+    built.counts.vector_gaps.models = std::move(models);
+    return built;
+  }
 
   Error with_progress(const Error& error) const {
     Error out = base::without_span(error).with("nodes_updated", report_.nodes_updated);
@@ -116,7 +218,9 @@ class Backfill {
                     const table::RowImage& row) const {
     const bool has_text =
         table::embeddable_text(table::value_of_member(row.values, embed.text())) != nullptr;
-    if (table::value_of_member(row.values, embed.vector()).is_null()) return has_text;
+    const Value& vector = table::value_of_member(row.values, embed.vector());
+    if (has_text && table::floats_in(vector).size() != embed.dimensions) return true;
+    if (vector.is_null()) return false;
     return options_.all &&
            (has_text || type.is_schemaless || type.properties[embed.property].type.nullable);
   }
@@ -126,7 +230,9 @@ class Backfill {
         !table::has_label_or_type(row, options_.types))
       return {};
     table::Embeds embeds = table::embeds_of(type, row);
-    std::erase_if(embeds, [&](const auto* embed) { return !needs_update(type, *embed, row); });
+    std::erase_if(embeds, [&](const auto* embed) {
+      return replaced_.contains(place_of(type, *embed)) || !needs_update(type, *embed, row);
+    });
     return embeds;
   }
 
@@ -173,7 +279,9 @@ class Backfill {
         BRAID_TRY(update(*type, *embed, stored->row, builder));
       if (pending_.errors.size() > errors) pending_.rows += 1;
     }
-    return std::move(builder).finish();
+    BRAID_ASSIGN(table::BuiltChanges built, std::move(builder).finish());
+    built.counts.vector_gaps = pending_.gaps;
+    return built;
   }
 
   Status update(const schema::NodeType& type, const schema::Embed& embed, table::RowImage& row,
@@ -185,6 +293,8 @@ class Backfill {
       return Unit{};
     const auto vector = table::embedded_vector(type, embed, text, *vectors_);
     if (vector) {
+      if (!vector->is_null())
+        table::note_model(type, embed, vectors_->default_model(), pending_.gaps);
       table::assign_member(row.values, embed.vector(), *vector);
       const std::vector<std::string> named{
           type.is_schemaless ? embed.vector_field : type.properties[embed.property].name};
@@ -237,6 +347,7 @@ class Backfill {
 
   GraphCore& core_;
   const BackfillOptions& options_;
+  const Permit& permit_;
   WriteOptions write_options_;
   std::uint64_t hash_salt_ = 0;
   std::shared_ptr<embedding::VectorTable> vectors_;
@@ -244,6 +355,8 @@ class Backfill {
   std::vector<std::string> ids_;
   Refusals pending_;
   bool has_endpoint_failed_ = false;
+  /// The tables and the positions of the vectors that replace_at_once() has computed.
+  std::set<std::pair<TableId, std::size_t>> replaced_;
   BackfillReport report_;
   write::ProgressCounter counter_{options_.stages};
   /// Those of the earlier commits and of the next one.
@@ -261,7 +374,7 @@ namespace braid {
 Result<BackfillReport> backfill_embeddings(Graph& graph, const BackfillOptions& options) {
   const engine::Permit permit(graph);
   return permit.run({engine::need::change(options.branch, "mutate")}, [&](engine::GraphCore& core) {
-    return engine::Backfill(core, *permit.options(options), permit.caller()).run();
+    return engine::Backfill(core, *permit.options(options), permit).run();
   });
 }
 

@@ -18,6 +18,7 @@
 #include "formats/output/buffered_sink.h"
 #include "formats/output/writers.h"
 #include "storage/table/schemaless_row.h"
+#include "storage/table/vector_stamps.h"
 #include "txn/write/callers_function.h"
 
 namespace braid::engine {
@@ -52,7 +53,7 @@ class Exporter {
 
   Status nodes(const schema::NodeType& type) {
     return rows(type.id, [&](const table::RowImage& row) {
-      load::append_node(piece_, type, row.id, row.values);
+      load::append_node(piece_, type, row.id, row.values, table::stamp_of(type, row));
     });
   }
   Status edges(const schema::EdgeType& type) {

@@ -32,8 +32,7 @@ std::string records_of_kind(std::string_view lines, bool wants_edges) {
 
 Status handle_export(Call& call) {
   BRAID_ASSIGN(const Snapshot snapshot, call.snapshot());
-  const ExportOptions options{call.texts("type_names"),
-                              call.flag("columns") || /*LOSSY*/ call.flag("lossy")};
+  const ExportOptions options{call.texts("type_names"), call.flag("columns"), call.flag("lossy")};
   const std::string_view media = preferred_media(call.header("accept"), kExportMedia);
   BodyStream body(call, media, snapshot_headers(snapshot));
   const ExportFormat format = kExportFormats[ops::enum_named<std::size_t>(kExportMedia, media)];

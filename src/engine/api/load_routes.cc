@@ -9,6 +9,7 @@
 #include "engine/api/route_groups.h"
 #include "engine/operations/input_options.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/vector_fields.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 
@@ -103,12 +104,15 @@ Result<LoadOptions> load_options(Call& call, LoadNotes& notes) {
   options.from = call.text("from");
   options.dry_run = call.flag("dry_run");
   options.skip_bad_rows = call.flag("skip_bad_rows");
+  options.given_vectors = call.flag("given_vectors");
   options.allow_empty = call.flag("allow_empty");
   options.warn = [&](const LoadWarning& warning) {
     Value::Object entry = json::object({{"kind", warning.kind},
                                         {"message", call.for_caller(warning.marked)},
                                         {"line", warning.line},
-                                        {"column", warning.column}});
+                                        {"column", warning.column},
+                                        {"code", warning.kind},
+                                        {"class", std::string(name_of(warning.warning_class))}});
     // The table of a file that has several, or the name that the request gave.
     if (warning.file != "<body>" && warning.file != "<data>" && !warning.file.empty())
       json::set(entry, "file", warning.file);
@@ -203,6 +207,7 @@ void add_load_routes(Routes& routes) {
              "How existing rows are treated; merge by default"),
       flag("dry_run", "Check the rows and commit nothing"),
       flag("skip_bad_rows", "Commit the valid rows instead of failing"),
+      flag("given_vectors", ops::kGivenVectorsHelp),
       flag("allow_empty", "With the mode overwrite, let a table without rows empty its type"),
       text("name", "The name of the file, which can give the type of its rows")};
   const Fields of_rows = join(common, row_option_fields());
@@ -220,7 +225,7 @@ void add_load_routes(Routes& routes) {
       required(list(object("nodes", loaded, "The node types that the commit changed"))),
       required(list(object("edges", loaded, "The edge types that the commit changed"))),
       nullable(text("embedding_generation", "Always null; OmniGraph's clients expect it")),
-      list(object("warnings", {}, "Each has a kind, a message, a line and a column")),
+      list(object("warnings", {}, "Each has a code, a class, a message, a line and a column")),
       integer("rows_skipped", "The number of bad rows that were skipped"),
       list(object("bad_rows", {}, "The errors of the first of those rows"))};
   Route route{.name = "load",

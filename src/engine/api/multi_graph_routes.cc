@@ -167,8 +167,7 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
   if (!results.empty()) json::set(out, "results", std::move(results));
   Value::List warnings;
   for (const Receipt& receipt : committed.receipts) {
-    for (std::string& text : engine::vector_warnings(receipt))
-      warnings.emplace_back(std::move(text));
+    for (Warning& text : engine::vector_warnings(receipt)) warnings.emplace_back(std::move(text));
   }
   if (!warnings.empty()) json::set(out, "warnings", std::move(warnings));
   return out;

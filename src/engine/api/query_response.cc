@@ -15,6 +15,7 @@
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/vector_fields.h"
 #include "engine/operations/vectors.h"
 #include "formats/json/json.h"
 #include "formats/json/result_json.h"
@@ -37,6 +38,7 @@ Result<QueryOptions> query_options(const Call& call, const StatementText& statem
   options.name = statement.name;
   options.language = statement.language;
   options.exact_search = call.flag("exact");
+  options.partial_search = call.flag("partial");
   if (call.flag("profile")) options.mode = QueryOptions::Mode::kProfile;
   if (call.flag("explain")) options.mode = QueryOptions::Mode::kExplain;
   BRAID_ASSIGN(options.rows_max, count_field(call, "max_rows", 0));
@@ -127,9 +129,9 @@ Status send_json_rows(const Read& read, RowWriter& writer) {
   return has_begun ? call.write(out) : call.send(200, headers, out);
 }
 
-Headers rows_headers(const Read& read, const std::vector<std::string>& warnings) {
+Headers rows_headers(const Read& read, const std::vector<Warning>& warnings) {
   Headers headers = snapshot_headers(read.snapshot);
-  for (const std::string& warning : warnings) {
+  for (const Warning& warning : warnings) {
     if (headers.size() < kHeadersMax) headers.emplace_back("Braid-Notice", header_text(warning));
   }
   return headers;
@@ -143,7 +145,7 @@ Status send_ndjson_rows(const Read& read, RowWriter& writer) {
   writer.name_columns(columns);
   // The first rows tell whether the answer is empty.
   BRAID_ASSIGN(auto rows, cursor.next());
-  std::vector<std::string> warnings =
+  std::vector<Warning> warnings =
       query_warnings(read.snapshot, statement.text, statement.parameters, statement.language);
   warnings.insert(warnings.end(), cursor.warnings().begin(), cursor.warnings().end());
   BodyStream body(read.call, kNdjsonMedia, rows_headers(read, warnings));
@@ -211,6 +213,7 @@ shape::Fields read_option_fields() {
   using shape::branch, shape::flag, shape::integer, shape::join, shape::snapshot;
   return join({branch(), snapshot(), flag("explain", "Return the plan instead of the rows"),
                flag("profile", "Run the query, and return the plan with row counts"),
+               flag("partial", ops::kPartialHelp),
                flag("exact", "Compare every vector instead of using an approximate index"),
                flag("safe_integers", "Write integers beyond 2^53 as strings"),
                integer("max_rows", "Fail if the result has more rows"), vectors_field()},
@@ -322,7 +325,7 @@ shape::Field rows_unavailable_field() {
   return shape::flag("rows_unavailable", "This replay lacks the rows; `warnings` says why");
 }
 
-void add_rows(Value::Object& body, QueryResult result, const std::vector<std::string>& warnings) {
+void add_rows(Value::Object& body, QueryResult result, const std::vector<Warning>& warnings) {
   Value::List rows;
   for (std::vector<Value>& row : result.rows)
     rows.emplace_back(Value::Object{result.columns, std::move(row)});

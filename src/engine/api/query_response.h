@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "braid/warning.h"
 #include "engine/api/request.h"
 #include "engine/statements/result_types.h"
 #include "engine/statements/script.h"
@@ -76,7 +77,6 @@ Status reply_rows_as_value(const Read& read);
 Status reply_with_typed(Call& call, Value::Object& head, engine::TypedResult rows);
 shape::Field rows_unavailable_field();
 /// Adds `row_count`, `columns`, any `warnings`, and `rows`.
-void add_rows(Value::Object& body, QueryResult result,
-              const std::vector<std::string>& warnings = {});
+void add_rows(Value::Object& body, QueryResult result, const std::vector<Warning>& warnings = {});
 
 }  // namespace braid::api

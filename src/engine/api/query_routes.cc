@@ -10,6 +10,7 @@
 #include "engine/core/access/permit.h"
 #include "engine/operations/call.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/vector_fields.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/parameter_notation.h"
 #include "formats/json/json.h"
@@ -142,7 +143,10 @@ void add_query_routes(Routes& routes) {
        .summary = "Run a mutation as one commit",
        .admission = Route::Admission::kWrite,
        .body = Route::Body::kJson,
-       .request = join(statement, join({branch(), all_field(), vectors_field()}, limit_fields())),
+       .request = join(statement,
+                       join({branch(), all_field(),
+                             shape::flag("given_vectors", ops::kGivenVectorsHelp), vectors_field()},
+                            limit_fields())),
        .response = write_shape(),
        .operation = "mutate",
        .handle = handle_statement<reply_with_write>});

@@ -63,6 +63,7 @@ Result<MutateOptions> requested_mutation(Call& call, std::optional<Language> det
   options.name = call.text("name");
   options.language = detected ? *detected : requested_language(call);
   options.all = call.flag("all");
+  options.given_vectors = call.flag("given_vectors");
   options.replace_on_insert = call.presets().replace_on_insert;
   BRAID_ASSIGN(options.time_ms_max, count_field(call, "timeout_ms", 0, INT32_MAX));
   BRAID_ASSIGN(options.memory_bytes_max,

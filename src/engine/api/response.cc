@@ -37,10 +37,6 @@ shape::Field required_integer(const ops::returns::Member& member) {
 
 }  // namespace
 
-Value text_list(const std::vector<std::string>& texts) {
-  return Value::List(texts.begin(), texts.end());
-}
-
 const char* entity_kind(bool is_edge) { return is_edge ? "edge" : "node"; }
 
 std::string graph_uri(const Call& call) { return "/graphs/" + call.graph_name(); }

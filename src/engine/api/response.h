@@ -13,7 +13,10 @@
 
 namespace braid::api {
 
-Value text_list(const std::vector<std::string>& texts);
+template <class Text>
+Value text_list(const std::vector<Text>& texts) {
+  return Value::List(texts.begin(), texts.end());
+}
 const char* entity_kind(bool is_edge);
 /// The graph's path in URLs. Its directory is not disclosed.
 std::string graph_uri(const Call& call);

@@ -183,7 +183,8 @@ Result<engine::TypedResult> parse_typed_rows(std::string_view json) {
   for (const Value& type : json::member<Value::List>(*body, "column_types"))
     rows.types.push_back(parse_column_type(type));
   for (const Value& warning : json::member<Value::List>(*body, "warnings")) {
-    if (const auto* const text = warning.as<std::string>()) rows.warnings.push_back(*text);
+    if (const auto* const text = warning.as<std::string>())
+      rows.warnings.push_back(Warning::received(*text));
   }
   QueryResult& result = rows.result;
   for (const Value& name : json::member<Value::List>(*body, "columns")) {

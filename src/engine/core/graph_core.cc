@@ -15,7 +15,6 @@
 #include "storage/log/memory_log.h"
 #include "storage/remote/storage.h"
 #include "storage/schema/difference.h"
-#include "storage/schema/required_format.h"
 #include "storage/search/embedding/client.h"
 #include "storage/state/memory_state.h"
 #include "txn/commit/record.h"
@@ -194,8 +193,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   options.state_lag_bytes_max = std::min(options.state_lag_bytes_max, env::memory_bytes() / 8);
   sequencer_ = std::make_unique<commit::Sequencer>(
       commit::SequencerParts{env_, *log_, roots_, *changes_, *fragments_, *applier_, failpoints_,
-                             options_.domains,
-                             [this](std::uint32_t format) { return upgrade_format(format); }},
+                             options_.domains, [this] { return stamp_format(); }},
       options);
   write::Writer::Parts parts{*store_, *sequencer_, *intents_, failpoints_, closed_, reserve_.get()};
   if (shared_ != nullptr) parts.check_log_kept = [this] { return shared_->log().check_head(); };
@@ -265,7 +263,6 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
       BRAID_TRY(refuse_commits(env, directory));
       BRAID_TRY(directory.discard_unfinished_init());
       backend::FormatStamp stamp;
-      stamp.format = schema::required_format(checked_schema.schema());
       stamp.graph = GraphId{env::make_ulid(env.clock, env.random)};
       BRAID_TRY(directory.write_format(stamp));
       BRAID_TRY(env::ensure_directory(env.files, directory.log_path()));
@@ -322,9 +319,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
 
 void GraphCore::open_files(const backend::GraphDirectory& directory) {
   names_ = std::make_unique<history::Names>(env_.files, directory.names_path());
-  fragments_ = std::make_unique<fragments::FragmentStore>(
-      env_.files, directory.objects_path(),
-      [this](std::uint32_t format) { return upgrade_format(format); });
+  fragments_ = std::make_unique<fragments::FragmentStore>(env_.files, directory.objects_path());
   state_directory_ = directory.state_path();
   path_ = directory.path();
 }
@@ -410,16 +405,16 @@ runtime::Counters GraphCore::queried() const {
   return counters_;
 }
 
-Status GraphCore::upgrade_format(std::uint32_t format) {
-  if (durable_format_ >= format || path_.empty()) return Unit{};
+Status GraphCore::stamp_format() {
+  if (is_stamped_ || path_.empty()) return Unit{};
   const env::Lock lock(format_mutex_);
-  if (durable_format_ >= format) return Unit{};
+  if (is_stamped_) return Unit{};
   if (shared_ != nullptr) {
-    shared_->log().raise_format(format);
+    shared_->log().raise_format(backend::kFormat);
   } else {
-    BRAID_TRY(backend::GraphDirectory(env_, path_).upgrade_format(format));
+    BRAID_TRY(backend::GraphDirectory(env_, path_).upgrade_format(backend::kFormat));
   }
-  durable_format_ = format;
+  is_stamped_ = true;
   return Unit{};
 }
 

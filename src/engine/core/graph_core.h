@@ -156,8 +156,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   bool has_directory_lock() const { return lock_ != nullptr; }
   /// A log in memory cannot be rewritten. Its returned rows before this position count as erased.
   Position returned_erased_at() const { return returned_erased_at_; }
-  /// SequencerParts::upgrade_format.
-  Status upgrade_format(std::uint32_t format);
+  /// SequencerParts::stamp_format.
+  Status stamp_format();
   /// Adds what one query did to queried().
   void count(const runtime::Counters& counters) BRAID_EXCLUDES(counters_mutex_);
   /// What all queries did since the graph was opened.
@@ -278,7 +278,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   env::Mutex closing_mutex_;  // held while closing
   std::optional<Status> close_status_ BRAID_GUARDED_BY(closing_mutex_);
   env::Mutex format_mutex_;  // held while FORMAT is rewritten
-  std::atomic<std::uint32_t> durable_format_{0};
+  std::atomic<bool> is_stamped_{false};
   std::atomic<Position> returned_erased_at_;
   std::atomic<bool> closed_{false};
   std::unique_ptr<env::Job> image_copier_;  // of a server of a shared graph

@@ -201,7 +201,7 @@ TEST_F(GraphCoreTest, TextOfTheRequestThatIsNotUtf8ThenBadRequest) {
 TEST_F(GraphCoreTest, StampThatLostItsReadinessThenInitDestroysNoCommits) {  // D1
   ASSERT_GOOD(load(item("a", 1), "k1"));
   ASSERT_GOOD(core_->close());
-  const backend::FormatStamp stamp{backend::kFirstFormat, core_->graph(), false};
+  const backend::FormatStamp stamp{backend::kFormat, core_->graph(), false};
   const backend::GraphDirectory directory(machine_.env, *machine_.files.canonical(kPath));
   ASSERT_GOOD(directory.write_format(stamp));
 

@@ -101,7 +101,7 @@ Result<CleanupReport> run_cleanup(GraphCore& core, const CleanupOptions& options
   // ever.
   const bool expires = options.keep_commits || options.older_than_ms;
   if (expires && core.has_directory_lock() && backend::has_leased_reader(core.env(), core.path())) {
-    static_cast<void>(core.upgrade_format(backend::kLeasesFormat).ok());
+    static_cast<void>(core.stamp_format().ok());
   }
   auto layers = core.store().roots.get()->layers;
   if (loan != nullptr) drop_views(core);

@@ -12,9 +12,11 @@ namespace braid::engine {
 
 class GraphCore;
 
-/// Null if no endpoint is configured. A fetch ends at the limits, or when the graph closes.
+/// Null if no endpoint is configured, unless `has_given` (WriteOptions::given_vectors). A fetch
+/// ends at the limits, or when the graph closes.
 std::shared_ptr<embedding::VectorTable> make_vector_table(GraphCore& core,
-                                                          const datum::Budget::Limits& limits);
+                                                          const datum::Budget::Limits& limits,
+                                                          bool has_given = false);
 
 /// Lets a read query embed the text of a vector search, if an endpoint is configured.
 void embed_search_text(GraphCore& core, runtime::Request& request);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "braid/history.h"
+#include "braid/warning.h"
 #include "storage/table/image.h"
 #include "txn/history/ancestry.h"
 

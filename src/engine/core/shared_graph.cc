@@ -18,7 +18,7 @@
 #include "storage/remote/new_shared_graph.h"
 #include "storage/remote/shared_checkpoints.h"
 #include "storage/remote/storage.h"
-#include "storage/schema/required_format.h"
+#include "storage/search/segment_cache.h"
 #include "storage/state/memory_state.h"
 #include "storage/state/registry.h"
 #include "txn/recovery/lazy_state.h"
@@ -91,9 +91,9 @@ std::shared_ptr<state::State> removed_once_replaced(std::unique_ptr<state::State
   state::State* const raw = store.get();
   return {raw, [owned = std::move(store), storage = std::move(storage), &files,
                 path = std::move(path)](state::State*) mutable {
-            std::ignore = owned->flush();
-            owned.reset();
             const auto is_locked = storage.lock();
+            if (is_locked) std::ignore = owned->flush();  // it may have to make room in the cache
+            owned.reset();
             if (is_locked && files.stat(path + ".replaced"))
               std::ignore = env::remove_tree(files, env::parent_of(path));
           }};
@@ -105,6 +105,24 @@ env::NextStep copy_image_step(const manifest::RootHolder& roots) {
   const Result<bool> has_more = lazy == nullptr ? Result<bool>(false) : lazy->copy_some();
   return env::NextStep::after_ms(has_more && *has_more ? kImageCopyPauseMs : kImageCopyDelayMs);
 }
+
+/// A slot of the core. While it exists, a full cache disk makes the core close its idle files.
+class FileCloser {
+ public:
+  explicit FileCloser(GraphCore& core) : space_(core.shared_storage()->space()) {
+    space_->set_closer([&core] {
+      core.segments().clear();
+      core.views().note_failure(Error(ErrorCode::corrupt, "the views keep evicted files open"));
+      core.fragments().close_unnamed(*table::Layers::none());
+    });
+  }
+  ~FileCloser() { space_->set_closer({}); }
+  FileCloser(const FileCloser&) = delete;
+  FileCloser& operator=(const FileCloser&) = delete;
+
+ private:
+  const std::shared_ptr<shared::CacheSpace> space_;
+};
 
 /// Removes the checkpoints from before the last truncation.
 Status remove_outdated_copies(shared::Storage& storage, const std::string& state_path) {
@@ -130,10 +148,8 @@ Status create_shared_graph(env::Env& env, std::string_view location, const schem
                            const InitOptions& init_options, const OpenOptions& options) {
   const GraphId graph{env::make_ulid(env.clock, env.random)};
   log::MemoryLog log(graph, env.clock);
-  const shared::NewGraphRequest request{std::string(location),
-                                        init_options.objects,
-                                        {schema::required_format(catalog.schema()), graph},
-                                        log.tail()};
+  const shared::NewGraphRequest request{
+      std::string(location), init_options.objects, {backend::kFormat, graph}, log.tail()};
   BRAID_TRY(append_creation(env, log, catalog.text(), init_options.actor));
   BRAID_ASSIGN(const log::Record first, log::read_one(log, Position{1}));
   const auto created = shared::create_graph(env, request, options);
@@ -148,7 +164,7 @@ Status create_shared_graph(env::Env& env, std::string_view location, const schem
   return target.finish();
 }
 
-std::vector<std::string> take_storage_warnings() { return store::take_warnings(); }
+std::vector<Warning> take_storage_warnings() { return store::take_warnings(); }
 
 Result<std::optional<std::uint64_t>> shared_folder_bytes(GraphCore& core,
                                                          const std::string& folder) {
@@ -190,6 +206,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open_shared(env::Env& env, std::st
   core->state_directory_.clear();
   BRAID_ASSIGN(auto state, core->open_private_state());
   BRAID_TRY(core->start(std::move(state)));
+  core->slot<FileCloser>(*core);
   storage->files().set_users(
       make_file_users(*core->store_, *core->log_, core->path_, options.open.up_to != Position{}));
   if (is_server) {
@@ -212,7 +229,8 @@ Result<std::shared_ptr<state::State>> GraphCore::open_private_state() {
   if (state_directory_.empty()) BRAID_TRY(remove_other_states(files, path));
   BRAID_TRY(remove_outdated_copies(*shared_, path));
   if (options_.open.up_to != Position{}) return std::make_shared<state::MemoryState>(graph_);
-  BRAID_TRY(shared::create_directories(files, env::parent_of(path)));
+  BRAID_TRY(shared_->files().with_room(
+      [&] { return shared::create_directories(files, env::parent_of(path)); }));
   BRAID_ASSIGN(recovery::FoundState found, recovery::find_state(env_, path, graph_));
   const Position last = log_->tail().last;
   const bool renews = options_.open.renew_state;
@@ -230,8 +248,11 @@ Result<std::shared_ptr<state::State>> GraphCore::open_private_state() {
   const Position start = found.state == nullptr ? archive::image_position(*log_) : found.known;
   const bool is_far_behind =
       (found.state == nullptr && !is_lazy) || start.value + kSharedCheckpointRecords < newest.value;
+  const auto download = [&] {
+    return shared::download_checkpoint(shared_->objects(), newest, files, path_);
+  };
   const bool restores = !renews && is_far_behind && newest >= shared_->log().first() &&
-                        shared::download_checkpoint(shared_->objects(), newest, files, path_);
+                        shared_->files().with_room(download);
   if (restores) found = {};
   BRAID_ASSIGN(auto state, recovery::keep_or_replace(std::move(found.state), env_, path, *log_,
                                                      restores ? checkpoints_.get() : nullptr));

@@ -10,6 +10,7 @@
 
 #include "base/env/env.h"
 #include "braid/graph_types.h"
+#include "braid/warning.h"
 #include "storage/schema/catalog.h"
 
 namespace braid::engine {
@@ -19,7 +20,7 @@ Status create_shared_graph(env::Env& env, std::string_view location, const schem
                            const InitOptions& init_options, const OpenOptions& options);
 
 /// What the operator should know about the back ends, and this process has not yet reported.
-std::vector<std::string> take_storage_warnings();
+std::vector<Warning> take_storage_warnings();
 
 class GraphCore;
 /// The size of a folder of the graph in the object store; nullopt if it is kept elsewhere.

@@ -5,15 +5,15 @@
 
 namespace braid::engine {
 
-std::vector<std::string> vector_warnings(const Receipt& receipt) {
-  std::vector<std::string> warnings;
-  table::add_vector_warnings({receipt.vectors_missing, receipt.vectors_stale}, warnings);
+std::vector<Warning> vector_warnings(const Receipt& receipt) {
+  std::vector<Warning> warnings;
+  table::add_vector_warnings({receipt.vectors_missing}, warnings);
   return warnings;
 }
 
 StatementResult with_vector_warnings(StatementResult result) {
   // A warning about unavailable rows stays the last one.
-  const std::vector<std::string> more = vector_warnings(result.receipt);
+  const std::vector<Warning> more = vector_warnings(result.receipt);
   result.returned.warnings.insert(result.returned.warnings.begin(), more.begin(), more.end());
   return result;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells the client of a write about Receipt::vectors_missing and Receipt::vectors_stale.
+// Tells the client of a write about Receipt::vectors_missing.
 // Threads: pure functions.
 #pragma once
 
@@ -7,10 +7,11 @@
 #include <vector>
 
 #include "braid/graph_types.h"
+#include "braid/warning.h"
 
 namespace braid::engine {
 
-std::vector<std::string> vector_warnings(const Receipt& receipt);
+std::vector<Warning> vector_warnings(const Receipt& receipt);
 StatementResult with_vector_warnings(StatementResult result);
 
 }  // namespace braid::engine

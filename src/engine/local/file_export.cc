@@ -30,7 +30,7 @@ class ExportCall final : public ops::Call, private engine::OutputTarget {
   env::FileSystem& files() const override { return env::real_env().files; }
   Result<engine::OutputTarget*> output_files() override { return static_cast<OutputTarget*>(this); }
   void notify(const ops::Notice& notice) const override {
-    result_.notes.push_back(json::member<std::string>(notice.value, "notice"));
+    if (notice.warning) result_.notes.push_back(*notice.warning);
   }
   LoadSource stream_input(const std::string& name) override { return LoadSource::from_file(name); }
   Status with_writer(const std::function<Status(Graph&)>& /*body*/) const override {
@@ -64,7 +64,11 @@ class ExportCall final : public ops::Call, private engine::OutputTarget {
 std::string note_in(std::string_view message) {
   constexpr std::string_view kPrefix = "note: ";
   if (message.starts_with(kPrefix)) message.remove_prefix(kPrefix.size());
-  return std::string(message.substr(0, message.rfind('\n')));
+  std::string text(message.substr(0, message.rfind('\n')));
+  // The prefix was the class, which belongs before the code.
+  if (const std::size_t label = text.rfind(" ["); label != std::string::npos)
+    text.insert(label + 2, kPrefix);
+  return text;
 }
 
 }  // namespace

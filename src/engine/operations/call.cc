@@ -8,16 +8,24 @@
 #include "base/util/error_reason.h"
 #include "base/value/value_text.h"
 #include "braid/domain_snapshot.h"
+#include "engine/admin/transfer/last_commits.h"
 #include "engine/core/clock_status.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/embedding_environment.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/text/text.h"
 #include "engine/operations/vectors.h"
 #include "engine/operations/words.h"
 
 namespace braid::ops {
 namespace {
+
+Value::Object warning_members(const char* name, std::string_view text, const Warning& warning) {
+  return {{name, "code", "class"},
+          {std::string(text), std::string(warning.code()),
+           std::string(name_of(warning.warning_class()))}};
+}
 
 /// What a write reports about a clock that may be wrong. Call it before the write.
 /// Errors are ignored: the operation itself reports a graph that cannot be read.
@@ -148,6 +156,12 @@ OpenOptions Call::open_options() const {
   return open;
 }
 
+Result<Graph> Call::open_for_reading(const OpenOptions& open) const {
+  BRAID_ASSIGN(Graph graph, reader(open));
+  if (!holds_graph()) BRAID_TRY(engine::transfer::show_last_commits(graph));
+  return graph;
+}
+
 Result<Snapshot> Call::read_version() const {
   BRAID_ASSIGN(const Graph graph, open_for_reading());
   return read_snapshot(graph, arguments_);
@@ -162,7 +176,7 @@ Status Call::write_graph(const std::function<Status(Graph&)>& body) const {
   return with_writer([&](Graph& graph) -> Status {
     const auto notes = clock_notes(arguments_, graph);
     BRAID_TRY(body(graph));  // a failed operation reports only its error
-    for (const base::MarkedText& text : notes) note(text);
+    for (const base::MarkedText& text : notes) note("wrong_clock", text);
     return Unit{};
   });
 }
@@ -221,9 +235,9 @@ Status Call::send_rows(const QueryResult& rows, bool continues) {
     if (format == Format::csv_excel && !has_output_) BRAID_TRY(reply_bytes("\xEF\xBB\xBF"));
     if (format == Format::csv && !has_noted_formulas_ && has_formula_text(rows)) {
       has_noted_formulas_ = true;
-      note(
-          "some text begins with =, +, - or @, which a spreadsheet runs as a formula; use <format "
-          "csv-excel> for spreadsheets"_refs);
+      note("formula_text",
+           "some text begins with =, +, - or @, which a spreadsheet runs as a formula; use <format "
+           "csv-excel> for spreadsheets"_refs);
     }
   }
   return write_rows([this](std::string_view bytes) { return send_bytes(bytes); }, rows,
@@ -349,9 +363,14 @@ Status Call::reply_returned(const StatementResult& result, Value::Object receipt
   return unprinted_commit(receipt, sent.error());
 }
 
-void Call::note(base::MarkedView marked) const {
-  const std::string text = base::plain(marked);
-  notify({{{"notice"}, {text}}, fmt::format("note: {}\n", text)});
+void Call::warn(const Warning& warning) const {
+  notify({warning_members("warning", warning, warning),
+          fmt::format("warning: {}\n", printable(warning)), warning});
+}
+
+void Call::note(const Warning& warning) const {
+  notify({warning_members("notice", warning.message(), warning),
+          fmt::format("note: {} [{}]\n", printable(warning.message()), warning.code()), warning});
 }
 
 std::string Call::text_of(const Notice& notice) const {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/env/file_system.h"
+#include "base/util/warnings.h"
 #include "braid/graph.h"
 #include "braid/job.h"
 #include "engine/admin/output_files.h"
@@ -43,6 +44,8 @@ struct Notice {
   Value::Object value = {};
   /// Whole lines.
   std::string text = {};
+  /// The notice is this warning, if it is one.
+  std::optional<Warning> warning = {};
 };
 
 /// Receives the rows that a load skips.
@@ -67,8 +70,10 @@ class Call {
 
   // The graph.
 
-  /// The handle must not be closed.
-  Result<Graph> open_for_reading(const OpenOptions& open = {}) const { return reader(open); }
+  /// The handle shows every acknowledged commit, and must not be closed.
+  Result<Graph> open_for_reading(const OpenOptions& open = {}) const;
+  /// As open_for_reading(), but after a crash the handle may lack the last commits.
+  Result<Graph> open_unrecovered(const OpenOptions& open = {}) const { return reader(open); }
   /// The version that kReadFields name.
   Result<Snapshot> read_version() const;
   Result<Snapshot> read_domains() const;
@@ -154,7 +159,11 @@ class Call {
 
   virtual Host& host() const;
   virtual void notify(const Notice& notice) const = 0;
-  void note(base::MarkedView marked) const;
+  /// Reports a warning about a statement or its data. People see it after `warning:`.
+  void warn(const Warning& warning) const;
+  /// Reports a note about the operation itself. People see it after `note:`.
+  void note(const Warning& warning) const;
+  void note(base::NoteCode code, base::MarkedView marked) const { note(base::note(code, marked)); }
   /// Shows a line in place of the previous one; empty removes it. Any thread, one at a time.
   virtual void show_progress(std::string_view /*text*/) const {}
   /// Succeeds if `yes` is given or the user agrees. `consequence` says what the operation will do.

@@ -382,7 +382,7 @@ std::string combined_text(const MergeResult& result) {
   if (result.duplicates.count > 0 || !result.duplicates.is_complete)
     out += row_pairs_text(base::plain("likely duplicates, for \"<@branch join>\""_refs),
                           result.duplicates);
-  for (const std::string& warning : result.warnings) out += "warning: " + printable(warning) + '\n';
+  for (const Warning& warning : result.warnings) out += "warning: " + printable(warning) + '\n';
   if (result.unlisted_conflicts > 0) {
     out += fmt::format("the strategy resolved {} more conflicts than are listed\n",
                        result.unlisted_conflicts);

@@ -466,11 +466,14 @@ void warn_of_input(const Call& call, const LoadWarning& warning) {
   if (warning.line != 0) place += fmt::format(":{}", warning.line);
   if (!place.empty()) place += ": ";
   if (!warning.column.empty()) place += fmt::format("column {}: ", warning.column);
-  call.notify(
-      {{{"warning", "kind", "file", "line", "column"},
-        {well_formed(call.host().for_caller(warning.marked + advice)), warning.kind,
-         well_formed(warning.file), warning.line, well_formed(warning.column)}},
-       fmt::format("warning: {}\n", printable(place + warning.message + base::plain(advice)))});
+  const std::string label = base::warning_label(warning.warning_class, warning.kind);
+  call.notify({{{"warning", "kind", "file", "line", "column", "code", "class"},
+                {well_formed(call.host().for_caller(warning.marked + advice)), warning.kind,
+                 well_formed(warning.file), warning.line, well_formed(warning.column), warning.kind,
+                 std::string(name_of(warning.warning_class))}},
+               fmt::format("warning: {}\n",
+                           printable(place + warning.message + base::plain(advice) + label)),
+               Warning::received(place + warning.message + label)});
 }
 
 }  // namespace braid::ops

@@ -58,7 +58,7 @@ class LoadInputs final : public Call {
     std::string path = {};
   };
 
-  Result<Graph> reader(OpenOptions open) const override { return outer_.open_for_reading(open); }
+  Result<Graph> reader(OpenOptions open) const override { return outer_.open_unrecovered(open); }
   Status with_writer(const std::function<Status(Graph&)>& body) const override {
     return outer_.write_graph(body);
   }

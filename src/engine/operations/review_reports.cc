@@ -252,7 +252,7 @@ Result<std::string> readiness_text(const review::Readiness& readiness, Vectors s
   };
   for (const review::CheckResult& each : readiness.checks) {
     text += fmt::format("check {}: {}\n", printable(each.name), outcome_of_check(each));
-    for (const std::string& warning : each.found.warnings)
+    for (const Warning& warning : each.found.warnings)
       text += "warning: " + printable(warning) + "\n";
     QueryResult found = each.found;
     for (std::vector<Value>& row : found.rows) {

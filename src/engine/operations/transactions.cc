@@ -22,7 +22,8 @@ namespace {
 Status reply_plain_field(Call& call, const StatementResult& done, const Value::Object& printed,
                          const std::string& text) {
   if (done.receipt.replayed)
-    call.note("this key was used before; this is its first result, and nothing was written");
+    call.note("replayed",
+              "this key was used before; this is its first result, and nothing was written");
   BRAID_TRY(call.reply_committed(printed, text + '\n'));
   if (done.returned.columns.empty()) return Unit{};
   return write_rows(
@@ -73,10 +74,9 @@ Value::Object transaction_receipt(Call& call, const Receipt& receipt, bool is_wi
   return out;
 }
 
-void add_mutation_warnings(const Call& call, const std::vector<std::string>& warnings,
+void add_mutation_warnings(const Call& call, const std::vector<Warning>& warnings,
                            Value::Object& printed) {
-  for (const std::string& text : warnings)
-    call.notify({{{"warning"}, {text}}, fmt::format("warning: {}\n", printable(text))});
+  for (const Warning& warning : warnings) call.warn(warning);
   if (!warnings.empty() && wants_json(call.arguments()))
     append_field(printed, "warnings", Value::List(warnings.begin(), warnings.end()));
 }

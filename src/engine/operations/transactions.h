@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "braid/warning.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/query_input.h"
@@ -41,7 +42,7 @@ inline constexpr Field kTransactionFields[] = {
     kYes.with_help("Allow the mutation to update or delete all rows of a type")};
 
 /// Sends them as notices. A result in JSON has them too, because MCP has no notices.
-void add_mutation_warnings(const Call& call, const std::vector<std::string>& warnings,
+void add_mutation_warnings(const Call& call, const std::vector<Warning>& warnings,
                            Value::Object& printed);
 
 /// Whether -e or --file is given.

@@ -93,8 +93,7 @@ class ProcedureCall final : public ops::Call {
   LoadSource stream_input(const std::string& name) override { return inputs_.source(name); }
   env::FileSystem& files() const override { return no_files_; }
   void notify(const ops::Notice& notice) const override {
-    if (!notice.value.values.empty() && notice.value.values.front().is<std::string>())
-      out_.warnings.push_back(*notice.value.values.front().as<std::string>());
+    if (notice.warning) out_.warnings.push_back(*notice.warning);
   }
   Status send(ops::Reply reply) override {
     if (memory_ != nullptr) BRAID_TRY(memory_->grow(base::memory_of(reply.value)));
@@ -108,7 +107,8 @@ class ProcedureCall final : public ops::Call {
     if (listed == nullptr || !listed->is<Value::List>() || json::find(result, "outcome") == nullptr)
       return;
     for (const Value& each : *listed->as<Value::List>()) {
-      if (const auto* const text = each.as<std::string>()) out_.warnings.push_back(*text);
+      if (const auto* const text = each.as<std::string>())
+        out_.warnings.push_back(Warning::received(*text));
     }
   }
   Status send_rows(const QueryResult& rows, bool /*continues*/) override {
@@ -226,7 +226,7 @@ Result<StatementResult> call_row(const ops::Operation& row, const Value::Object&
   }();
   // The rows report these, so the statement does not repeat them.
   receipt.results.clear();
-  receipt.vectors_missing = receipt.vectors_stale = 0;
+  receipt.vectors_missing = 0;
   if (done) return StatementResult{std::move(receipt), std::move(result)};
   constexpr std::size_t kDetailBytesMax = 16'384;
   const Error error = base::without_span(base::spell(done.error(), spell_in_cypher));

@@ -9,6 +9,7 @@
 
 #include "base/util/assert.h"
 #include "base/util/references.h"
+#include "base/util/warnings.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
 #include "query/lang/gq/parameters.h"
@@ -163,10 +164,11 @@ Value conflicts_cell(const MergeResult& plan) {
 StatementResult with_merge_warnings(StatementResult done, const MergeResult& merged) {
   for (const CombinedProperty& each : merged.combined) {
     if (!each.rule.empty()) continue;
-    done.returned.warnings.push_back(fmt::format(
-        "both sides set {}.{} to the same number, which counts once; if it is a counter, it needs "
-        "the merge rule sum",
-        each.type, each.property));
+    done.returned.warnings.push_back(
+        base::note("equal_numbers", fmt::format("both sides set {}.{} to the same number, which "
+                                                "counts once; if it is a counter, it needs "
+                                                "the merge rule sum",
+                                                each.type, each.property)));
   }
   done.returned.warnings.insert(done.returned.warnings.end(), merged.warnings.begin(),
                                 merged.warnings.end());

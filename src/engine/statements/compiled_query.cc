@@ -22,11 +22,11 @@ namespace braid::engine {
 namespace {
 
 void add_arrow_warnings(algebra::Statement& statement, const schema::Schema& schema) {
-  std::vector<std::string> arrows = arrow_warnings(statement, schema);
+  std::vector<Warning> arrows = arrow_warnings(statement, schema);
   if (arrows.empty()) return;
   statement.warnings = [others = std::move(statement.warnings), more = std::move(arrows)](
                            const Parameters& given, std::uint32_t added_lines) {
-    std::vector<std::string> all = others ? others(given, added_lines) : std::vector<std::string>();
+    std::vector<Warning> all = others ? others(given, added_lines) : std::vector<Warning>();
     all.insert(all.end(), more.begin(), more.end());
     return all;
   };

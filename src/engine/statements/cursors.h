@@ -12,6 +12,7 @@
 #include "base/env/env.h"
 #include "base/env/mutex.h"
 #include "braid/graph_types.h"
+#include "braid/warning.h"
 
 namespace braid::engine {
 
@@ -32,7 +33,7 @@ class CursorCore {
 
   const std::vector<std::string>& columns() const { return columns_; }
   Result<std::vector<std::vector<Value>>> next();
-  const std::vector<std::string>& warnings() const { return warnings_; }
+  const std::vector<Warning>& warnings() const { return warnings_; }
   /// QueryResult::plan, after the last row.
   const std::vector<QueryResult::PlanStep>& plan() const { return plan_; }
   /// Requires: no other call is under way.
@@ -47,7 +48,7 @@ class CursorCore {
   std::unique_ptr<QueryRun> run_;
   const std::vector<std::string> columns_;
   const std::uint64_t idle_ms_max_;
-  std::vector<std::string> warnings_;
+  std::vector<Warning> warnings_;
   std::vector<QueryResult::PlanStep> plan_;
   Status outcome_ = Unit{};
 };

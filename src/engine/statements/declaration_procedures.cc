@@ -42,8 +42,9 @@ Value shown_index_options(const schema::NamedDeclaration& index) {
                            std::string(cypher::similarity_name(index.metric)));
     if (index.computes_vectors())
       columnar::append_field(settings, "embed.source", index.embed_source);
-    if (!index.embed_model.empty())
-      columnar::append_field(settings, "embed.model", index.embed_model);
+    const std::string& model = index.embed_model.empty() ? index.recorded_model : index.embed_model;
+    if (!model.empty()) columnar::append_field(settings, "embed.model", model);
+    if (index.is_given) columnar::append_field(settings, "embed.given", true);
   }
   return columnar::make_fields(
       {{"indexConfig", std::move(settings)}, {"indexProvider", index_provider(index)}});

@@ -11,6 +11,7 @@
 
 #include "base/env/mutex.h"
 #include "base/util/ascii.h"
+#include "base/util/warnings.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
@@ -271,34 +272,35 @@ bool is_empty_answer(const algebra::Statement& statement, std::span<const Value:
   return summarises;
 }
 
-std::vector<std::string> explain_empty_answer(const SnapshotCore& snapshot,
-                                              const algebra::Statement& statement,
-                                              std::span<const datum::Datum> parameters,
-                                              const std::optional<Cancellation>& cancellation) {
-  std::vector<std::string> texts;
+std::vector<Warning> explain_empty_answer(const SnapshotCore& snapshot,
+                                          const algebra::Statement& statement,
+                                          std::span<const datum::Datum> parameters,
+                                          const std::optional<Cancellation>& cancellation) {
+  std::vector<Warning> texts;
   const table::Image& image = snapshot.image();
   if (!image.schema().is_schemaless() || image.is_restricted()) return texts;
   const PatternProbes probes = pattern_probes(statement, parameters);
   if ((probes.arrows.empty() && probes.comparisons.empty()) || has_remote_rows(snapshot.source()))
     return texts;
-  const auto add = [&](std::string text) {
-    if (text.empty()) return false;
+  const auto add = [&](base::NoteCode code, const std::string& problem) {
+    if (problem.empty()) return false;
+    Warning text = base::note(code, problem);
     if (std::ranges::count(texts, text) == 0) texts.push_back(std::move(text));
     return true;
   };
   const AnswerProber prober(snapshot, cancellation);
-  for (const ComparisonProbe& comparison : probes.comparisons) add(prober.check(comparison));
+  for (const ComparisonProbe& comparison : probes.comparisons)
+    add("other_type", prober.check(comparison));
   for (const std::vector<ArrowProbe>& needed : probes.arrows) {
     for (const ArrowProbe& arrow : needed) {
-      if (add(prober.check(arrow))) break;
+      if (add("reversed_arrow", prober.check(arrow))) break;
     }
   }
   return texts;
 }
 
-std::vector<std::string> explain_unmatched(const SnapshotCore& snapshot,
-                                           const CompiledQuery& compiled,
-                                           const Parameters& parameters) {
+std::vector<Warning> explain_unmatched(const SnapshotCore& snapshot, const CompiledQuery& compiled,
+                                       const Parameters& parameters) {
   if (!snapshot.image().schema().is_schemaless() || !snapshot.check(Action::kRead)) return {};
   const auto bound = compiled.bind(parameters);
   std::span<const datum::Datum> values;
@@ -312,7 +314,7 @@ void add_empty_answer_warnings(const SnapshotCore& snapshot, const CompiledQuery
   if (statement.mode != algebra::Statement::Mode::run || compiled.calls_command() ||
       !is_empty_answer(statement, result.rows))
     return;
-  for (std::string& text : explain_unmatched(snapshot, compiled, parameters))
+  for (Warning& text : explain_unmatched(snapshot, compiled, parameters))
     result.warnings.push_back(std::move(text));
 }
 

@@ -26,14 +26,13 @@ class SnapshotCore;
 bool is_empty_answer(const algebra::Statement& statement, std::span<const Value::List> rows);
 
 /// Requires: the caller may read the snapshot. None for a typed graph.
-std::vector<std::string> explain_empty_answer(const SnapshotCore& snapshot,
-                                              const algebra::Statement& statement,
-                                              std::span<const datum::Datum> parameters,
-                                              const std::optional<Cancellation>& cancellation = {});
+std::vector<Warning> explain_empty_answer(const SnapshotCore& snapshot,
+                                          const algebra::Statement& statement,
+                                          std::span<const datum::Datum> parameters,
+                                          const std::optional<Cancellation>& cancellation = {});
 /// The same for any caller, and for a statement that ran on the snapshot and changed nothing.
-std::vector<std::string> explain_unmatched(const SnapshotCore& snapshot,
-                                           const CompiledQuery& compiled,
-                                           const Parameters& parameters);
+std::vector<Warning> explain_unmatched(const SnapshotCore& snapshot, const CompiledQuery& compiled,
+                                       const Parameters& parameters);
 /// Adds those warnings if this result of a transaction's statement is an empty answer.
 void add_empty_answer_warnings(const SnapshotCore& snapshot, const CompiledQuery& compiled,
                                const Parameters& parameters, QueryResult& result);

@@ -171,8 +171,9 @@ write::WriteRequest mutation_request(GraphCore& core, const QueryText& query,
   write::WriteRequest request;
   request.method = write::Method::mutate;
   request.digest = statement_digest(query, parameters);
-  if (core.embedder() != nullptr)
-    request.vectors = make_vector_table(core, request_for_write(core, options).limits);
+  if (core.embedder() != nullptr || options.given_vectors)
+    request.vectors =
+        make_vector_table(core, request_for_write(core, options).limits, options.given_vectors);
   request.plan = [&, query, returned,
                   vectors = request.vectors](const std::shared_ptr<const schema::Catalog>& catalog)
       -> Result<write::WriteRequest::Plan> {

@@ -7,6 +7,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/similar_name.h"
+#include "base/util/warnings.h"
 #include "engine/statements/language.h"
 #include "query/plan/analysis.h"
 
@@ -39,7 +40,7 @@ index::NameSet name_set_of(const NameProbe& probe, const runtime::Source& source
 }
 
 Status probe_name(const NameProbe& probe, const runtime::Source& source,
-                  std::map<NameProbe, std::string>& missing) {
+                  std::map<NameProbe, Warning>& missing) {
   constexpr std::size_t kMissingMax = 20;
   constexpr std::size_t kCandidatesMax = 1000;
   const index::NameSet set = name_set_of(probe, source);
@@ -48,20 +49,22 @@ Status probe_name(const NameProbe& probe, const runtime::Source& source,
   if (exists || missing.contains(probe) || missing.size() == kMissingMax) return Unit{};
   BRAID_ASSIGN(const auto names,
                index::names_in_use(source.image, set, source.indexes, kCandidatesMax));
-  missing[probe] = probe.warning(
-      names.empty() && !probe.is_property
-          ? "check that this branch has the data"
-          : base::did_you_mean(probe.name, names, std::identity{}, base::in_backticks));
+  missing.emplace(probe, probe.warning(names.empty() && !probe.is_property
+                                           ? "check that this branch has the data"
+                                           : base::did_you_mean(probe.name, names, std::identity{},
+                                                                base::in_backticks)));
   return Unit{};
 }
 
 }  // namespace
 
-std::string NameProbe::warning(const std::string& suggestion) const {
+Warning NameProbe::warning(const std::string& suggestion) const {
   const char* const label = of_edge ? "type" : "label";
-  return fmt::format("no {} has the {} {}; {}", of_edge ? "edge" : "node",
-                     is_property ? "property" : label, base::in_backticks(name),
-                     suggestion.empty() ? "check its spelling" : suggestion);
+  const std::string text = fmt::format("no {} has the {} {}; {}", of_edge ? "edge" : "node",
+                                       is_property ? "property" : label, base::in_backticks(name),
+                                       suggestion.empty() ? "check its spelling" : suggestion);
+  if (is_property) return base::note("unknown_property", text);
+  return of_edge ? base::note("unknown_type", text) : base::note("unknown_label", text);
 }
 
 std::string NameProbe::query() const {
@@ -128,11 +131,11 @@ bool may_remove_names(const algebra::Statement& statement) {
   return may;
 }
 
-Result<std::vector<std::string>> MissingNames::warnings(const algebra::Statement& statement,
-                                                        const runtime::Source& source) {
+Result<std::vector<Warning>> MissingNames::warnings(const algebra::Statement& statement,
+                                                    const runtime::Source& source) {
   // After so many commits, names that were found are looked up only once in so many more.
   constexpr std::uint64_t kRecheckInterval = 64;
-  std::vector<std::string> texts;
+  std::vector<Warning> texts;
   if (source.image.is_restricted()) return texts;
   const table::LineageStep now = source.image.lineage().front();
   State state;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/env/mutex.h"
+#include "braid/warning.h"
 #include "query/plan/relation.h"
 #include "query/runtime/source.h"
 
@@ -21,7 +22,7 @@ struct NameProbe {
   bool of_edge = false;
   std::string name;
 
-  std::string warning(const std::string& suggestion = {}) const;
+  Warning warning(const std::string& suggestion = {}) const;
   /// A Cypher query that returns no row if the warning is due.
   std::string query() const;
   friend auto operator<=>(const NameProbe&, const NameProbe&) = default;
@@ -36,14 +37,14 @@ bool may_remove_names(const algebra::Statement& statement);
 class MissingNames {
  public:
   /// None under row rules, since even the lack of a warning would tell of a hidden row.
-  Result<std::vector<std::string>> warnings(const algebra::Statement& statement,
-                                            const runtime::Source& source) BRAID_EXCLUDES(mutex_);
+  Result<std::vector<Warning>> warnings(const algebra::Statement& statement,
+                                        const runtime::Source& source) BRAID_EXCLUDES(mutex_);
 
  private:
   struct State {
     std::optional<table::LineageStep> checked;
     std::uint64_t changes = 0;
-    std::map<NameProbe, std::string> missing;
+    std::map<NameProbe, Warning> missing;
   };
   env::Mutex mutex_;
   State state_ BRAID_GUARDED_BY(mutex_);

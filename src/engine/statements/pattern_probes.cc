@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/ascii.h"
+#include "base/util/warnings.h"
 #include "query/plan/analysis.h"
 #include "query/plan/names.h"
 
@@ -271,9 +272,9 @@ PatternProbes pattern_probes(const algebra::Statement& statement,
   return ProbeFinder(parameters).find(statement.relation);
 }
 
-std::vector<std::string> arrow_warnings(const algebra::Statement& statement,
-                                        const schema::Schema& schema) {
-  std::vector<std::string> texts;
+std::vector<Warning> arrow_warnings(const algebra::Statement& statement,
+                                    const schema::Schema& schema) {
+  std::vector<Warning> texts;
   bool has_edges = false;
   const auto find_edges = [&](const algebra::Operator& op) {
     const auto* const match = algebra::as<algebra::Match>(op);
@@ -286,7 +287,9 @@ std::vector<std::string> arrow_warnings(const algebra::Statement& statement,
     for (const ArrowProbe& arrow : needed) {
       if (text.empty()) text = arrow_problem(arrow, schema);
     }
-    if (!text.empty() && std::ranges::count(texts, text) == 0) texts.push_back(std::move(text));
+    if (text.empty()) continue;
+    Warning warning = base::note("reversed_arrow", text);
+    if (std::ranges::count(texts, warning) == 0) texts.push_back(std::move(warning));
   }
   return texts;
 }

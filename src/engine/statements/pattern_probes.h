@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "braid/warning.h"
 #include "query/datum/functions/library.h"
 #include "query/plan/relation.h"
 
@@ -58,7 +59,7 @@ PatternProbes pattern_probes(const algebra::Statement& statement,
                              std::span<const datum::Datum> parameters);
 
 /// Warns of the edge patterns that the schema of a typed graph rules out.
-std::vector<std::string> arrow_warnings(const algebra::Statement& statement,
-                                        const schema::Schema& schema);
+std::vector<Warning> arrow_warnings(const algebra::Statement& statement,
+                                    const schema::Schema& schema);
 
 }  // namespace braid::engine

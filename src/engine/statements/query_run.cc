@@ -95,6 +95,7 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   if (options.threads != 0) request.options.threads = options.threads;
   request.temporary_bytes_max = options.temporary_bytes_max;
   request.is_search_exact = options.exact_search;
+  request.is_search_partial = options.partial_search;
   embed_search_text(core, request);
   serve_load_csv(request, core.options().open, snapshot.caller().get());
   request.wants_profile = mode == Mode::profile;
@@ -182,8 +183,8 @@ void QueryRun::note_first_rows(const runtime::Rows& rows) {
   unanswered_.reset();
 }
 
-std::vector<std::string> QueryRun::warnings() const {
-  std::vector<std::string> all = execution_ ? execution_->warnings() : result_.warnings;
+std::vector<Warning> QueryRun::warnings() const {
+  std::vector<Warning> all = execution_ ? execution_->warnings() : result_.warnings;
   all.insert(all.end(), reasons_.begin(), reasons_.end());
   return all;
 }

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include "braid/warning.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/compiled_query.h"
 #include "engine/statements/front_end.h"
@@ -29,7 +30,7 @@ class QueryRun {
 
   const std::vector<std::string>& columns() const { return result_.columns; }
   /// QueryResult::warnings, for the rows so far.
-  std::vector<std::string> warnings() const;
+  std::vector<Warning> warnings() const;
   /// QueryResult::plan, after the last row.
   const std::vector<algebra::PlanStep>& plan() const { return result_.plan; }
   /// Empty after the last row.
@@ -72,7 +73,7 @@ class QueryRun {
   };
   std::optional<Unanswered> unanswered_;
   /// Why the answer is empty.
-  std::vector<std::string> reasons_;
+  std::vector<Warning> reasons_;
   /// Has rows only if there is no execution.
   QueryResult result_;
 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "braid/query_warnings.h"
 
+#include "base/util/warnings.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
@@ -13,7 +14,7 @@
 namespace braid {
 namespace {
 
-using WarningTexts = std::vector<std::string>;
+using WarningTexts = std::vector<Warning>;
 
 /// A statement that runs is in the cache, so this is a lookup.
 Result<WarningTexts> cypher_warnings(engine::GraphCore& core,
@@ -38,7 +39,7 @@ Result<WarningTexts> name_warnings(const engine::SnapshotCore& snapshot, std::st
                compiled->missing_names().warnings(compiled->statement(), snapshot.source()));
   // The run of a read explains its own empty answer.
   if (!compiled->writes() || what != engine::Wrote::kNothing) return texts;
-  for (std::string& reason : engine::explain_unmatched(snapshot, *compiled, parameters))
+  for (Warning& reason : engine::explain_unmatched(snapshot, *compiled, parameters))
     texts.push_back(std::move(reason));
   return texts;
 }
@@ -48,20 +49,21 @@ Result<WarningTexts> sparql_warnings(std::string_view text, const Parameters& pa
   if (parameters.empty()) return texts;
   BRAID_ASSIGN(const sparql::Request request, sparql::parse(text, engine::kSparqlBase));
   for (const Error& error : engine::misnamed_parameters(request, parameters))
-    texts.push_back(error.message() + "; " + *error.detail("remedy"));
+    texts.push_back(
+        base::note("unused_parameter", error.message() + "; " + *error.detail("remedy")));
   return texts;
 }
 
 }  // namespace
 
-std::vector<std::string> query_warnings(const Snapshot& snapshot, std::string_view text,
-                                        const Parameters& parameters, Language language) {
+std::vector<Warning> query_warnings(const Snapshot& snapshot, std::string_view text,
+                                    const Parameters& parameters, Language language) {
   return engine::read_warnings(snapshot, text, parameters, language, 0);
 }
 
-std::vector<std::string> engine::read_warnings(const Snapshot& snapshot, std::string_view text,
-                                               const Parameters& parameters, Language language,
-                                               std::uint32_t added_lines) {
+std::vector<Warning> engine::read_warnings(const Snapshot& snapshot, std::string_view text,
+                                           const Parameters& parameters, Language language,
+                                           std::uint32_t added_lines) {
   if (language != Language::kCypher && language != Language::kSparql) return {};
   const auto found = engine::guarded([&]() -> Result<WarningTexts> {
     BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kRead));
@@ -72,16 +74,15 @@ std::vector<std::string> engine::read_warnings(const Snapshot& snapshot, std::st
   return found ? *found : WarningTexts();
 }
 
-std::vector<std::string> mutation_warnings(const Graph& graph, std::string_view text,
-                                           const Parameters& parameters,
-                                           const MutateOptions& options) {
+std::vector<Warning> mutation_warnings(const Graph& graph, std::string_view text,
+                                       const Parameters& parameters, const MutateOptions& options) {
   return engine::write_warnings(graph, text, parameters, options, engine::Wrote::kCommit);
 }
 
-std::vector<std::string> engine::write_warnings(const Graph& graph, std::string_view text,
-                                                const Parameters& parameters,
-                                                const MutateOptions& options, Wrote what,
-                                                std::uint32_t added_lines) {
+std::vector<Warning> engine::write_warnings(const Graph& graph, std::string_view text,
+                                            const Parameters& parameters,
+                                            const MutateOptions& options, Wrote what,
+                                            std::uint32_t added_lines) {
   if (options.language != Language::kCypher) return {};
   const engine::Permit permit(graph);
   const auto work = [&](engine::GraphCore& core) -> Result<WarningTexts> {

@@ -109,7 +109,7 @@ Result<TypedResult> query_with_types(const Snapshot& snapshot, const QueryText& 
     BRAID_ASSIGN(const auto* const core, authorised_core(snapshot, Action::kRead));
     BRAID_ASSIGN(const auto run, QueryRun::start(*core, query, parameters, options));
     BRAID_ASSIGN(TypedResult rows, run->collect_with_types());
-    for (std::string& text : query_warnings(snapshot, query.text, parameters, query.language))
+    for (Warning& text : query_warnings(snapshot, query.text, parameters, query.language))
       rows.warnings.push_back(std::move(text));
     return rows;
   });

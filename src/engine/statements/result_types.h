@@ -13,6 +13,7 @@
 #include "base/columns/arrow/builder.h"
 #include "base/value/type.h"
 #include "braid/graph.h"
+#include "braid/warning.h"
 #include "engine/statements/query_cache.h"
 
 namespace braid::engine {
@@ -26,7 +27,7 @@ struct TypedResult {
   QueryResult result;
   StaticTypes types = {};
   /// Those of braid/query_warnings.h.
-  std::vector<std::string> warnings = {};
+  std::vector<Warning> warnings = {};
 };
 /// As Snapshot::query(). Ignores the name and language of the options.
 Result<TypedResult> query_with_types(const Snapshot& snapshot, const QueryText& query,
@@ -39,13 +40,13 @@ inline Wrote wrote(const Receipt& receipt) {
 }
 inline Wrote staged_if(bool has_writes) { return has_writes ? Wrote::kStaged : Wrote::kNothing; }
 /// As query_warnings(). Positions do not count the lines that an adapter has put before the text.
-std::vector<std::string> read_warnings(const Snapshot& snapshot, std::string_view text,
-                                       const Parameters& parameters, Language language,
-                                       std::uint32_t added_lines);
+std::vector<Warning> read_warnings(const Snapshot& snapshot, std::string_view text,
+                                   const Parameters& parameters, Language language,
+                                   std::uint32_t added_lines);
 /// As mutation_warnings(), after the statement has run.
-std::vector<std::string> write_warnings(const Graph& graph, std::string_view text,
-                                        const Parameters& parameters, const MutateOptions& options,
-                                        Wrote what, std::uint32_t added_lines = 0);
+std::vector<Warning> write_warnings(const Graph& graph, std::string_view text,
+                                    const Parameters& parameters, const MutateOptions& options,
+                                    Wrote what, std::uint32_t added_lines = 0);
 /// Completes the rows that a write, or a statement of a transaction, has returned.
 TypedResult with_types(QueryResult rows, const Graph& graph, const QueryText& query,
                        const Parameters& parameters, std::string_view branch, Wrote what);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/warnings.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/merges.h"
 #include "engine/core/snapshot_core.h"
@@ -61,9 +62,9 @@ bool is_optional_schema_statement(const CompiledQuery& compiled) {
          compiled.catalog()->schema().is_schemaless();
 }
 
-std::string skipped_index_warning(const Error& cause) {
-  return "the index was not declared (" + cause.message() +
-         "); a schemaless graph indexes every property without it";
+Warning skipped_index_warning(const Error& cause) {
+  return base::note("skipped_index", "the index was not declared (" + cause.message() +
+                                         "); a schemaless graph indexes every property without it");
 }
 
 Error schema_statement_not_alone() {

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "braid/warning.h"
 #include "engine/statements/compiled_query.h"
 #include "storage/schema/named_edit.h"
 #include "txn/merge/named_operation.h"
@@ -26,14 +27,14 @@ std::shared_ptr<const CompiledQuery> find_schema_statement(GraphCore& core, cons
 /// Whether it creates a range index on a schemaless graph. That index is only a name, so where the
 /// schema cannot be changed, the statement succeeds without effect.
 bool is_optional_schema_statement(const CompiledQuery& compiled);
-std::string skipped_index_warning(const Error& cause);
+Warning skipped_index_warning(const Error& cause);
 /// For a transaction that has both a schema statement and other work.
 Error schema_statement_not_alone();
 
 struct BoundSchemaStatement {
   /// Absent if an optional statement is skipped.
   std::optional<schema::NamedEdit> edit;
-  std::vector<std::string> warnings;
+  std::vector<Warning> warnings;
 };
 /// Checks the permission to change the schema, and evaluates the statement's expressions.
 Result<BoundSchemaStatement> bind_schema_statement(GraphCore& core, const CompiledQuery& compiled,

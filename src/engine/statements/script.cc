@@ -119,7 +119,7 @@ void add_receipt(Receipt& all, Receipt next) {
   for (const auto count :
        {&Receipt::nodes_inserted, &Receipt::nodes_updated, &Receipt::nodes_deleted,
         &Receipt::edges_inserted, &Receipt::edges_updated, &Receipt::edges_deleted,
-        &Receipt::vectors_missing, &Receipt::vectors_stale})
+        &Receipt::vectors_missing})
     next.*count += all.*count;
   next.results.insert(next.results.begin(), all.results.begin(), all.results.end());
   if (!next.commit) next.commit = all.commit;
@@ -322,7 +322,7 @@ Result<StatementResult> Script::execute(Graph& graph, const Parameters& paramete
     if (steps.done) BRAID_TRY(steps.done(i, done));
     // That warning is the last, and concerns rows that this statement's result replaces.
     if (all.returned.rows_unavailable) all.returned.warnings.pop_back();
-    std::vector<std::string>& warnings = done.returned.warnings;
+    std::vector<Warning>& warnings = done.returned.warnings;
     warnings.insert(warnings.begin(), all.returned.warnings.begin(), all.returned.warnings.end());
     add_counts(done.returned.counts, all.returned.counts);
     all.returned = std::move(done.returned);

@@ -54,7 +54,7 @@ const std::vector<std::string>& QueryCursor::columns() const { return core_->col
 
 Result<std::vector<std::vector<Value>>> QueryCursor::next() { return core_->next(); }
 
-const std::vector<std::string>& QueryCursor::warnings() const { return core_->warnings(); }
+const std::vector<Warning>& QueryCursor::warnings() const { return core_->warnings(); }
 
 Result<PreparedStatement> Snapshot::prepare(std::string_view text, Language language,
                                             std::string_view name) const {

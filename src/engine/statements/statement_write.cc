@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/util/warnings.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/origin.h"
 #include "engine/core/request_vectors.h"
@@ -315,8 +316,9 @@ Result<Receipt> write_alone(GraphCore& core, write::WriteRequest request,
   BRAID_ASSIGN(Receipt receipt, core.write(request, options));
   if (receipt.replayed || effects == nullptr || effects->staged == nullptr) return receipt;
   if (const Status published = effects->staged->publish(); !published && returned != nullptr) {
-    returned->warnings.push_back("the write is committed, but no projection has changed: " +
-                                 published.error().message());
+    returned->warnings.push_back(base::note(
+        "postponed",
+        "the write is committed, but no projection has changed: " + published.error().message()));
   }
   return receipt;
 }

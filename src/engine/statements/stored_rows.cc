@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/util/coding.h"
+#include "base/util/warnings.h"
 #include "base/value/fields.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
@@ -47,8 +48,7 @@ Result<bool> may_read_again(const history::Store& store,
   if (origin.rules.size() != sizeof(base::Digest) || origin.rules != digest_of_row_rules(&caller) ||
       branch == nullptr || branch->incarnation.value > commit.value)
     return false;
-  if (!branch->head || branch->head->position <= commit) return true;
-  if (origin.has_other_versions) return false;
+  if (origin.has_other_versions && branch->head && branch->head->position > commit) return false;
   // A computed value cannot be traced to its rows, so every row that was visible counts.
   const Result<bool> may_be_hidden =
       history::may_have_hidden_rows(history::seen_by(store, &caller), root, *branch, commit);
@@ -143,8 +143,9 @@ QueryResult unavailable_rows(std::string_view reason) {
   QueryResult result;
   result.rows_unavailable = true;
   result.warnings.push_back(
-      "rows_unavailable: the key is committed, but no rows are returned, because " +
-      std::string(reason));
+      base::note("rows_unavailable",
+                 "rows_unavailable: the key is committed, but no rows are returned, because " +
+                     std::string(reason)));
   return result;
 }
 

@@ -36,6 +36,8 @@ struct LoadRow {
   /// Where the record begins: lines count from 1, bytes from 0.
   std::uint64_t line = 1;
   std::uint64_t byte = 0;
+  /// Of its computed vectors (table::stamp_of()); may be empty.
+  std::string stamp = {};
 
   const schema::RecordType& type() const {
     if (is_edge) return *edge_type;

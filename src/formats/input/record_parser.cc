@@ -22,7 +22,18 @@ namespace {
 
 constexpr std::string_view kIdentity = "@id";
 
-enum class Member : std::uint8_t { type, edge, from, to, from_type, to_type, id, data, unknown };
+enum class Member : std::uint8_t {
+  type,
+  edge,
+  from,
+  to,
+  from_type,
+  to_type,
+  id,
+  data,
+  stamp,
+  unknown
+};
 
 // Each record has several: one comparison of numbers each.
 Member member_of(std::string_view name) {
@@ -35,6 +46,7 @@ Member member_of(std::string_view name) {
   if (name == "id") return Member::id;
   if (name == "from_type") return Member::from_type;
   if (name == "to_type") return Member::to_type;
+  if (name == "stamp") return Member::stamp;
   if (name.size() != sizeof(std::uint32_t)) return Member::unknown;
   const std::uint32_t number = number_of(name);
   if (number == number_of("type")) return Member::type;
@@ -87,6 +99,7 @@ void RecordParser::begin(std::string_view text, LoadRow& row) {
   row.to.clear();
   row.unknown_endpoints = {};
   row.assigned.clear();
+  row.stamp.clear();
   type_ = nullptr;
   field_.clear();
   for (auto* at : {&type_at_, &from_at_, &to_at_, &data_at_, &id_at_}) at->reset();
@@ -202,6 +215,10 @@ bool RecordParser::read_member(const JsonToken& name) {
     case Member::from_type: return read_string_member(name, from_type_at_, from_type_);
     case Member::to_type: return read_string_member(name, to_type_at_, to_type_);
     case Member::id: return read_identity(name);
+    case Member::stamp: {
+      std::optional<JsonToken> at;
+      return row_->stamp.empty() ? read_string_member(name, at, row_->stamp) : repeated(name);
+    }
     case Member::data: break;
     case Member::unknown:
       unknown(name, "type, edge, from, to, id or data");

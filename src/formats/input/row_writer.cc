@@ -55,13 +55,17 @@ void append_data(std::string& out, const schema::RecordType& type, std::string_v
 }  // namespace
 
 void append_node(std::string& out, const schema::NodeType& type, std::string_view id,
-                 std::span<const Value> values) {
+                 std::span<const Value> values, std::string_view stamp) {
   if (type.is_schemaless) {
     out += "{\"labels\":";
     columnar::append_json(out, values[schema::kLabelsProperty]);
   } else {
     out += "{\"type\":";
     columnar::append_json_string(out, type.name);
+  }
+  if (!stamp.empty()) {
+    out += ",\"stamp\":";
+    columnar::append_json_string(out, stamp);
   }
   append_data(out, type, id, values);
 }

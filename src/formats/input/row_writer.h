@@ -21,7 +21,7 @@ namespace braid::load {
 /// are left out, `data` as well if it is empty, and the identity unless the type has a key.
 /// Requires: values that fit, and an id that is not empty unless the type has a key.
 void append_node(std::string& out, const schema::NodeType& type, std::string_view id,
-                 std::span<const Value> values);
+                 std::span<const Value> values, std::string_view stamp = {});
 
 /// The same for an edge. The node types of its endpoints are written if they are given.
 void append_edge(std::string& out, const schema::EdgeType& type, std::string_view id,

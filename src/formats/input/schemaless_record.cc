@@ -55,9 +55,20 @@ class SchemalessRecord {
   }
 
  private:
-  enum Field : std::uint8_t { kId, kData, kLabels, kType, kEdge, kFrom, kTo, kFromType, kToType };
-  static constexpr std::array<std::string_view, 9> kFields = {
-      "id", "data", "labels", "type", "edge", "from", "to", "from_type", "to_type"};
+  enum Field : std::uint8_t {
+    kId,
+    kData,
+    kLabels,
+    kType,
+    kEdge,
+    kFrom,
+    kTo,
+    kFromType,
+    kToType,
+    kStamp
+  };
+  static constexpr std::array<std::string_view, 10> kFields = {
+      "id", "data", "labels", "type", "edge", "from", "to", "from_type", "to_type", "stamp"};
 
   RecordFault malformed() const {
     return {ErrorCode::parse_error, cursor_.fault().what, cursor_.fault().at, 0, field_, "JSON"};
@@ -104,6 +115,7 @@ class SchemalessRecord {
       case kLabels: return read_labels(token);
       case kType:
       case kEdge: return read_name(token, names_.emplace_back());
+      case kStamp: return read_name(token, row_.stamp);
       case kFromType:
       case kToType: break;
     }

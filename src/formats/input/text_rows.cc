@@ -153,6 +153,7 @@ void BlockBuilder::add(LoadRow& row, std::optional<std::string_view> text) {
   for (const auto& assigned : row.assigned) block.elements += count_elements(assigned.second);
   block.places.push_back({static_cast<std::uint32_t>(row.line - block.first.line),
                           static_cast<std::uint32_t>(row.byte - block.first.byte)});
+  if (!row.stamp.empty()) block.stamps.append(row.stamp).push_back('\n');
   if (!text) return;
   base::ByteWriter writer(std::move(block.texts));
   writer.bytes(*text);

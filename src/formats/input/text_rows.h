@@ -59,6 +59,8 @@ struct RowBlock {
   std::string texts;
   /// Of all lists and objects in the rows.
   std::size_t elements = 0;
+  /// The stamps of the rows that have one, each with a line feed.
+  std::string stamps = {};
 };
 
 /// Packs rows into blocks of about 1 MiB.

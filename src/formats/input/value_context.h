@@ -23,9 +23,9 @@ struct ValueContext {
 
   /// Calls `message` only for the column's first warning of this kind. The file is not set.
   template <class Message>
-  void warn(std::string_view kind, const Message& message) const {
+  void warn(base::WarningCode kind, const Message& message) const {
     if (warnings.has(kind, column)) return;
-    warnings.add({std::string(kind), message(), {}, line, std::string(column)});
+    warnings.add({kind, message(), {}, line, std::string(column)});
   }
 };
 

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/input/warnings.h"
 
-#include "base/util/warnings.h"
-
 namespace braid::load {
 
 Result<LoadWarning> published(Warning warning) {
-  if (const Status admitted = base::admit_warning(warning.kind, warning.message); !admitted) {
+  if (const auto admitted = base::raise_warning(warning.kind, warning.message); !admitted) {
     Error error = admitted.error();
     if (!warning.column.empty())
       error = error.prefixed("column " + warning.column).with("field", warning.column);
@@ -16,9 +14,13 @@ Result<LoadWarning> published(Warning warning) {
     return error.prefixed(warning.file + ':' + std::to_string(warning.line))
         .with("line", warning.line);
   }
-  return LoadWarning{std::move(warning.kind),   base::plain(warning.message),
-                     std::move(warning.file),   warning.line,
-                     std::move(warning.column), base::with_marker(warning.message, base::kMarker)};
+  return LoadWarning{std::string(warning.kind.row().code),
+                     base::plain(warning.message),
+                     std::move(warning.file),
+                     warning.line,
+                     std::move(warning.column),
+                     base::with_marker(warning.message, base::kMarker),
+                     base::class_of(warning.kind.row())};
 }
 
 }  // namespace braid::load

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/util/references.h"
+#include "base/util/warnings.h"
 #include "braid/load_types.h"
 #include "braid/result.h"
 
@@ -19,7 +20,7 @@ namespace braid::load {
 
 /// A LoadWarning inside the loader. published() makes the one that a caller gets.
 struct Warning {
-  std::string kind;
+  base::WarningCode kind;
   base::MarkedText message;
   std::string file = {};
   std::uint64_t line = 0;
@@ -28,7 +29,7 @@ struct Warning {
 
 class Warnings {
  public:
-  bool has(std::string_view kind, std::string_view column) const {
+  bool has(base::WarningCode kind, std::string_view column) const {
     return std::any_of(all_.begin(), all_.end(), [&](const Warning& warning) {
       return warning.kind == kind && warning.column == column;
     });

@@ -134,7 +134,7 @@ std::vector<GraphmlAttribute> graphml_attributes(const ExportTable& rows,
 class GraphmlWriter {
  public:
   GraphmlWriter(const table::Image& image, const ExportOptions& options, const ExportSink& sink)
-      : image_(image), types_(options.types), is_lossy_(options.columns /*LOSSY*/), out_(sink) {}
+      : image_(image), types_(options.types), is_lossy_(options.lossy), out_(sink) {}
 
   Status write() {
     BRAID_ASSIGN(tables_, ExportTable::select(image_, {types_}));

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/util/warnings.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
 #include "formats/input/tabular/written_number.h"
@@ -92,7 +93,7 @@ Status write_parquet(const ExportTable& rows, const ExportSink& sink) {
 }
 
 Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink,
-                 std::vector<std::string>& warnings) {
+                 std::vector<Warning>& warnings) {
   // Includes what a reader that detects the dialect could take for a delimiter or a comment.
   constexpr std::string_view kSpecial = ",\"\r\n;\t|#";
   const std::vector<ExportTable::Column> columns = rows.columns();
@@ -130,10 +131,11 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
     return out.append(line += "\r\n");
   }));
   if (has_formulas && !for_excel) {
-    warnings.push_back(
+    warnings.push_back(base::note(
+        "formula_text",
         fmt::format("some text in {} begins with =, +, - or @, which a spreadsheet runs as a "
                     "formula; use the format csv-excel for spreadsheets",
-                    rows.file_stem()));
+                    rows.file_stem())));
   }
   return out.flush();
 }

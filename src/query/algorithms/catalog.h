@@ -47,7 +47,7 @@ inline constexpr Algorithm kAlgorithms[] = {
     {Kind::page_rank, "algo.pageRank", "score", true, false,
      {"direction", "weight", "damping", "tolerance", "maxIterations", "sources"}},
     {Kind::weak_components, "algo.wcc", "component"},
-    {Kind::strong_components, "algo.scc", "component"},
+    {Kind::strong_components, "algo.scc", "component", false, false, {"direction"}},
     {Kind::louvain, "algo.louvain", "community", false, false, {"weight", "resolution", "seed"}},
     {Kind::triangle_count, "algo.triangleCount", "triangles"},
     {Kind::core_number, "algo.kCore", "core"},

@@ -34,6 +34,8 @@ struct GivenOption {
       if (!each.is(Type::string)) return expected("a string or a list of strings");
       out.emplace_back(each.text());
     }
+    std::ranges::sort(out);
+    out.erase(std::ranges::unique(out).begin(), out.end());
     return Unit{};
   }
   Status read_number(double least, double most, double& out) const {
@@ -47,11 +49,12 @@ struct GivenOption {
     out = static_cast<std::uint64_t>(value.bits());
     return Unit{};
   }
-  Status read_direction(algebra::Direction& out) const {
+  Status read_direction(Options& out) const {
     const std::string_view text = value.is(Type::string) ? value.text() : "";
     if (text != "out" && text != "in" && text != "both") return expected("'out', 'in' or 'both'");
-    out = text == "out" ? algebra::Direction::outgoing : algebra::Direction::incoming;
-    if (text == "both") out = algebra::Direction::both;
+    out.direction = text == "out" ? algebra::Direction::outgoing : algebra::Direction::incoming;
+    if (text == "both") out.direction = algebra::Direction::both;
+    out.is_direction_fixed = true;
     return Unit{};
   }
   Status read_property(std::string_view owner, std::optional<std::string>& out) const {
@@ -69,7 +72,7 @@ struct GivenOption {
   Status read(Options& out) const {
     if (name == "labels") return read_names(out.labels.emplace());
     if (name == "types") return read_names(out.types.emplace());
-    if (name == "direction") return read_direction(out.direction);
+    if (name == "direction") return read_direction(out);
     if (name == "defaultWeight") return read_number(0, kWeightMax, out.default_weight.emplace());
     if (name == "damping") return read_number(0, 0.9999, out.damping);
     if (name == "tolerance") return read_number(1e-15, 1, out.tolerance);
@@ -116,6 +119,8 @@ Options default_options(Kind kind) {
   if (kind == Kind::louvain || kind == Kind::leiden || kind == Kind::triangle_count ||
       kind == Kind::clustering || kind == Kind::core_number || kind == Kind::label_propagation)
     options.direction = algebra::Direction::both;
+  options.is_direction_fixed =
+      options.direction == algebra::Direction::both || kind == Kind::weak_components;
   if (kind == Kind::leiden) {
     options.levels_max = 10;
     options.gain_min = 1e-4;

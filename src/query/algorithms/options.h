@@ -26,10 +26,12 @@ std::optional<Measure> measure_named(std::string_view name);
 inline constexpr double kPositiveCutoff = 1e-42;
 
 struct Options {
-  /// If unset, all nodes or edges are selected.
+  /// Sorted. If unset, all nodes or edges are selected.
   std::optional<std::vector<std::string>> labels;
   std::optional<std::vector<std::string>> types;
   algebra::Direction direction = algebra::Direction::outgoing;
+  /// Otherwise `direction` does not apply to undirected edge types, which lead both ways.
+  bool is_direction_fixed = false;
   std::optional<std::string> weight;
   std::optional<double> default_weight;
   double damping = 0.85;

@@ -5,7 +5,9 @@
 #include <cmath>
 
 #include "query/algorithms/dijkstra.h"
+#include "query/algorithms/known_names.h"
 #include "query/algorithms/subgraph.h"
+#include "query/algorithms/undirected_types.h"
 #include "query/runtime/graph/element_map.h"
 #include "query/runtime/negative_rows.h"
 #include "query/runtime/schemaless/lazy_view.h"
@@ -20,7 +22,10 @@ class OnDemandSearch final : public PathSearch {
         options_(std::move(options)),
         tables_(tables.nodes),
         types_(options_.types.value_or(std::vector<std::string>())),
-        reader_(view, tables.edges, options_.direction, types_),
+        undirected_(view),
+        tests_directions_(!options_.is_direction_fixed && !undirected_.empty()),
+        reader_(view, tables.edges,
+                tests_directions_ ? algebra::Direction::both : options_.direction, types_),
         memory_(view.context().budget) {}
 
   Result<Element> node_with_id(std::string_view element_id) override {
@@ -85,6 +90,12 @@ class OnDemandSearch final : public PathSearch {
     return nodes_[vertex].is_selected ? vertex : kNoVertex;
   }
 
+  Result<bool> leads_away(Element edge, Element from) {
+    if (!tests_directions_) return true;
+    BRAID_ASSIGN(const Element source, view_.end_of(edge, /*is_source=*/true));
+    return source == from ? Result<bool>(true) : undirected_.has_edge(edge);
+  }
+
   /// In the order of a Subgraph's arcs, with the lightest of parallel edges first.
   Status read_arcs(Vertex from) {
     constexpr std::size_t kNodeBytes = sizeof(Node) + 64;  // with the maps and the queue
@@ -93,6 +104,8 @@ class OnDemandSearch final : public PathSearch {
     BRAID_TRY(reader_.expect(1, 0));
     BRAID_TRY(reader_.append(nodes_[from].element, runtime::kNoElement, hops_));
     for (const runtime::Hop& hop : hops_) {
+      BRAID_ASSIGN(const bool is_followed, leads_away(hop.edge, nodes_[from].element));
+      if (!is_followed) continue;
       BRAID_ASSIGN(const Vertex target, vertex_of(hop.node));
       if (target == kNoVertex || target == from) continue;
       BRAID_ASSIGN(const double weight, weight_of(view_, Kind::shortest_path, options_, hop.edge));
@@ -130,6 +143,8 @@ class OnDemandSearch final : public PathSearch {
   const Options options_;
   const std::vector<TableId> tables_;
   const std::vector<std::string> types_;
+  const UndirectedTypes undirected_;
+  const bool tests_directions_;
   runtime::EdgeReader reader_;
   datum::Reservation memory_;
   runtime::ElementMap vertices_;
@@ -171,6 +186,7 @@ Result<bool> has_negative_weight(runtime::GraphView& view, TableId table_id,
 
 Result<std::unique_ptr<PathSearch>> PathSearch::open(runtime::GraphView& view, Options options) {
   BRAID_ASSIGN(const SelectedTables tables, read_tables(view, options));
+  BRAID_TRY(check_names(view, options));
   // A negative weight beyond the target could shorten the path. The copy refuses a selected one.
   for (const TableId table : tables.edges) {
     if (!options.weight) break;

@@ -60,11 +60,13 @@ class AlgorithmCursor : public runtime::ProcedureCursor {
     const bool is_same_graph = context_.graph.changes().version == version_ && subgraph_;
     if (!has_changed(given) && subgraph_) return false;
     BRAID_ASSIGN(options_, parse_options(algorithm_, given));
-    if (is_same_graph && std::is_eq(datum::order(without_sources(given), without_sources(earlier))))
-      return true;
-    subgraph_.reset();
-    BRAID_ASSIGN(subgraph_, Subgraph::read(context_.graph, algorithm_.kind, options_,
-                                           *StatementTeam(context_)));
+    if (!is_same_graph ||
+        !std::is_eq(datum::order(without_sources(given), without_sources(earlier)))) {
+      subgraph_.reset();
+      BRAID_ASSIGN(subgraph_, Subgraph::read(context_.graph, algorithm_.kind, options_,
+                                             *StatementTeam(context_)));
+    }
+    options_.direction = subgraph_->direction();
     return true;
   }
   /// Whether the options or the graph differ from those of the last call.

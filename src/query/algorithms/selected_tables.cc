@@ -70,17 +70,9 @@ Result<SelectedTables> select_tables(const schema::Schema& schema, const Options
   const auto has_nodes = [&](std::size_t position) {
     return std::ranges::count(selected.nodes, schema.node_types()[position].id) > 0;
   };
-  KnownNames properties;
   for (const TableId table : edges) {
     const schema::EdgeType& type = *schema.edge_type(table);
-    if (!has_nodes(type.from) || !has_nodes(type.to)) continue;
-    selected.edges.push_back(table);
-    for (const auto& property : type.properties) properties.insert(property.name);
-  }
-  if (options.weight && !schema.is_schemaless() && !selected.edges.empty() &&
-      !properties.contains(*options.weight)) {
-    return unknown_name("weight", "none of the selected edge types has a property", *options.weight,
-                        properties);
+    if (has_nodes(type.from) && has_nodes(type.to)) selected.edges.push_back(table);
   }
   return selected;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Resolves the options `labels`, `types` and `weight` against the schema.
+// Resolves the options `labels` and `types` against the schema.
 // Layer: algorithms. Threads: pure functions.
 #pragma once
 

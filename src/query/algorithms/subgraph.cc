@@ -2,12 +2,15 @@
 #include "query/algorithms/subgraph.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "query/algorithms/dijkstra.h"
+#include "query/algorithms/known_names.h"
+#include "query/algorithms/undirected_types.h"
 #include "query/plan/analysis.h"
 #include "query/runtime/graph/changed_rows.h"
 
@@ -52,7 +55,9 @@ Result<bool> is_selected(runtime::GraphView& view, const Options& options, Eleme
   if (view.changes().is_deleted(element)) return false;
   if (!options.labels || !view.schema().is_schemaless()) return true;
   BRAID_ASSIGN(const auto labels, view.labels(element));
-  return std::ranges::find_first_of(labels, *options.labels) != labels.end();
+  return std::ranges::any_of(labels, [&options](std::string_view label) {
+    return std::binary_search(options.labels->begin(), options.labels->end(), label);
+  });
 }
 
 Result<double> weight_of(runtime::GraphView& view, Kind kind, const Options& options,
@@ -201,6 +206,7 @@ Result<SelectedEdges> SelectedNodes::read_edges(const SelectedTables& tables,
   std::vector<runtime::Hop> hops;
   for (Vertex source = 0; source < size(); ++source) {
     hops.clear();
+    BRAID_TRY(view_.context().budget.step());
     BRAID_TRY(reader.append(nodes_[source], runtime::kNoElement, hops));
     if (const std::size_t needed = out.edges.size() + hops.size(); needed > out.edges.capacity()) {
       const std::size_t room = std::max(needed, 2 * out.edges.capacity());
@@ -230,20 +236,36 @@ Result<std::unique_ptr<const Subgraph>> Subgraph::read(runtime::GraphView& view,
   Options selection = options;
   if (kind == Kind::nearest_neighbors) selection.types.emplace();
   BRAID_ASSIGN(const SelectedTables tables, read_tables(view, selection));
+  BRAID_TRY(check_names(view, selection));
   auto out = std::make_unique<Subgraph>(view);
   BRAID_TRY(out->nodes_.read(tables, selection));
   const bool wants_paths = kind == Kind::shortest_path;
-  BRAID_ASSIGN(out->edges_, out->nodes_.read_edges(tables, selection, wants_paths || options.weight,
-                                                   out->edge_memory_));
+  const UndirectedTypes undirected(view);
+  const bool reads_directions = !options.is_direction_fixed && !undirected.empty();
+  const bool wants_elements = wants_paths || options.weight || reads_directions;
+  BRAID_ASSIGN(out->edges_,
+               out->nodes_.read_edges(tables, selection, wants_elements, out->edge_memory_));
+  out->direction_ = options.direction;
+  if (reads_directions) BRAID_TRY(out->read_directions(undirected));
   if (options.weight) BRAID_TRY(out->read_weights(kind, options, out->edge_memory_));
   BRAID_TRY(out->fold_edges(kind, options, team));
-  out->direction_ = options.direction;
   if (!wants_paths) {
     out->edges_ = SelectedEdges();
     out->weights_ = std::vector<double>();
     out->edge_memory_.clear();
   }
   return std::unique_ptr<const Subgraph>(std::move(out));
+}
+
+Status Subgraph::read_directions(const UndirectedTypes& undirected) {
+  BRAID_ASSIGN(std::vector<bool> flags, undirected.flags_of(edges_.elements));
+  const auto count = std::count(flags.begin(), flags.end(), true);
+  if (count == std::ssize(flags)) {
+    direction_ = Direction::both;
+  } else if (count > 0) {
+    is_undirected_ = std::move(flags);
+  }
+  return Unit{};
 }
 
 Status Subgraph::read_weights(Kind kind, const Options& options, datum::Reservation& memory) {
@@ -262,7 +284,7 @@ Status Subgraph::read_weights(Kind kind, const Options& options, datum::Reservat
 }
 
 Status Subgraph::fold_edges(Kind kind, const Options& options, const Team& team) {
-  EdgeList list{edges_.edges, weights_, options.direction};
+  EdgeList list{edges_.edges, weights_, direction_};
   Folding folding = folding_of(kind, options);
   if (kind == Kind::page_rank) list.direction = algebra::reverse(list.direction);
   if (options.is_directed) {  // a link then weighs 2 if it has edges in both directions
@@ -270,7 +292,20 @@ Status Subgraph::fold_edges(Kind kind, const Options& options, const Team& team)
     list.edges = {edges_.edges.begin(), std::ranges::unique(edges_.edges).begin()};
     folding.parallel = Folding::Parallel::added;
   }
-  BRAID_ASSIGN(digraph_, fold(nodes_.size(), {&list, 1}, folding, team, memory_));
+  datum::Reservation working(team.budget());
+  BRAID_TRY(working.grow(is_undirected_.size() * (sizeof(Edge) + sizeof(double))));
+  std::vector<Edge> returning;
+  std::vector<double> returning_weights;
+  for (std::size_t i = 0; i < is_undirected_.size(); ++i) {
+    const Edge edge = edges_.edges[i];
+    const bool counts_once = edge.source == edge.target && folding.loops != Folding::Loops::twice;
+    if (!is_undirected_[i] || counts_once) continue;
+    returning.push_back(edge);
+    if (!weights_.empty()) returning_weights.push_back(weights_[i]);
+  }
+  const std::array lists = {
+      list, EdgeList{returning, returning_weights, algebra::reverse(list.direction)}};
+  BRAID_ASSIGN(digraph_, fold(nodes_.size(), lists, folding, team, memory_));
   return Unit{};
 }
 
@@ -294,7 +329,9 @@ void Subgraph::find_tree_edges(const Dijkstra& search, std::vector<Element>& out
     for (const Edge& edge : std::ranges::equal_range(edges_.edges, source, {}, &Edge::source)) {
       const auto position = static_cast<std::size_t>(&edge - edges_.edges.data());
       if (direction_ != Direction::incoming) offer(source, edge.target, position);
-      if (direction_ != Direction::outgoing) offer(edge.target, source, position);
+      if (direction_ != Direction::outgoing ||
+          (!is_undirected_.empty() && is_undirected_[position]))
+        offer(edge.target, source, position);
     }
   }
   for (const Vertex vertex : std::span(search.reached()).subspan(1))

@@ -20,6 +20,7 @@ namespace braid::algorithms {
 
 using runtime::Element;
 class Dijkstra;
+class UndirectedTypes;
 
 /// Adds them to the read set. The node tables are in the order of their element ids.
 Result<SelectedTables> read_tables(runtime::GraphView& view, const Options& options);
@@ -84,6 +85,8 @@ class Subgraph {
   explicit Subgraph(runtime::GraphView& view);
 
   const SelectedNodes& nodes() const { return nodes_; }
+  /// Options::direction, or `both` if that is not fixed and all edges are of undirected types.
+  algebra::Direction direction() const { return direction_; }
   /// For PageRank, its arcs are reversed.
   const Digraph& digraph() const { return digraph_; }
   /// For each vertex that the search has reached, the lightest edge from its parent.
@@ -91,6 +94,7 @@ class Subgraph {
   void find_tree_edges(const Dijkstra& search, std::vector<Element>& out) const;
 
  private:
+  Status read_directions(const UndirectedTypes& undirected);
   Status read_weights(Kind kind, const Options& options, datum::Reservation& memory);
   Status fold_edges(Kind kind, const Options& options, const Team& team);
 
@@ -100,6 +104,8 @@ class Subgraph {
   // These are kept only if paths are wanted.
   SelectedEdges edges_;
   std::vector<double> weights_;
+  /// Empty unless only some of the edges lead both ways.
+  std::vector<bool> is_undirected_;
   algebra::Direction direction_ = algebra::Direction::outgoing;
   datum::Reservation edge_memory_;
   datum::Reservation memory_;

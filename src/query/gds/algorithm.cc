@@ -16,7 +16,7 @@ std::vector<Vertex> PathTree::path_to(Vertex target) const {
 
 std::uint64_t Outcome::bytes() const {
   return values.bytes() + levels.bytes() + (pairs.capacity() * sizeof(algorithms::SimilarPair)) +
-         (paths.parents.size() * ((2 * sizeof(Vertex)) + sizeof(double)));
+         (paths.parents.size() * 2 * (sizeof(Vertex) + sizeof(double)));
 }
 
 Result<Selection> read_selection(const Call& call, Config& config) {

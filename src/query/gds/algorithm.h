@@ -30,6 +30,8 @@ struct PathTree {
   /// The source is its own parent.
   std::vector<Vertex> parents;
   std::vector<double> costs;
+  /// The weight of the edge from the parent. A difference of `costs` would be rounded.
+  std::vector<double> steps;
 
   /// From the source to the target.
   std::vector<Vertex> path_to(Vertex target) const;

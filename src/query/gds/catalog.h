@@ -36,8 +36,34 @@ class Catalog {
     bool is_creation = false;
   };
 
+  /// Unused for this long, a projection ends.
+  static constexpr std::int64_t kLifeNs = 24 * 3'600'000'000'000;
+  /// Unused for this long, it gives way to that of another actor.
+  static constexpr std::int64_t kIdleNs = 600'000'000'000;
+
+  /// An actor's request for memory beyond the quota.
+  struct Demand {
+    std::string actor;
+    /// What the actor would hold besides its published projections.
+    std::uint64_t staged_bytes = 0;
+    std::uint64_t missing_bytes = 0;
+    std::uint64_t quota_bytes = 0;
+    std::int64_t now_ns = 0;
+  };
+  // The quota is that of the process, so these two cover the catalogs of all graphs.
+  static void drop_expired(std::int64_t now_ns);
+  /// Drops projections of other actors, the least recently used first: idle ones, and those of an
+  /// actor above an equal share of the quota if the demand stays within that share. Returns false,
+  /// and drops none, if that would not free enough.
+  static bool make_room(const Demand& demand);
+
+  Catalog();
+  ~Catalog();
+  Catalog(const Catalog&) = delete;
+  Catalog& operator=(const Catalog&) = delete;
+
   Projection::Pointer find(const Key& key) const;
-  Entries of_actor(const std::string& actor) const;
+  Entries entries() const;
   /// Makes all edits or none. If `is_trial`, it only returns the outcome.
   Status apply(std::span<const Edit> edits, bool is_trial);
   void drop_if(const std::function<bool(const Key&, const Projection&)>& is_dropped);
@@ -63,6 +89,12 @@ struct Scope {
   /// As a client names it.
   std::string database;
   std::function<bool(std::string_view)> is_own_database;
+  /// At a past commit, the history that its projections end with.
+  Lineage lineage = {};
+  /// Whether the caller may list and drop the projections of other actors.
+  std::function<Result<bool>()> is_administrator = {};
+  /// The name of an owner's branch or commit as a database. Nothing unless the caller may read it.
+  std::function<Result<std::optional<std::string>>(const Owner&)> database_of = {};
 };
 
 }  // namespace braid::gds

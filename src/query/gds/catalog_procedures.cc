@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Listing and dropping projections, and the functions that read them.
 #include <algorithm>
+#include <functional>
+#include <map>
 
 #include <fmt/format.h>
 
@@ -12,15 +14,14 @@ namespace braid::gds {
 namespace {
 
 Value::Object schema_of(const Projection& projection, bool has_orientation) {
-  Value::Object nodes;
-  for (const auto& [label, members] : projection.nodes->labels) {
-    Value::Object types;
-    for (const auto& [name, property] : projection.properties) {
-      if (property.labels.contains(label))
-        append_field(types, name, std::string(property.values->type_name()));
-    }
-    append_field(nodes, label, std::move(types));
+  std::map<std::string_view, Value::Object> by_label;
+  for (const auto& [name, property] : projection.properties) {
+    for (const std::string& label : property.labels)
+      append_field(by_label[label], name, std::string(property.values->type_name()));
   }
+  Value::Object nodes;
+  for (const auto& [label, members] : projection.nodes->labels)
+    append_field(nodes, label, std::move(by_label[label]));
   Value::Object edges;
   for (const auto& [type, set] : projection.edges) {
     Value::Object types;
@@ -35,13 +36,16 @@ Value::Object schema_of(const Projection& projection, bool has_orientation) {
       {{"graphProperties", Value::Object()}, {"nodes", nodes}, {"relationships", edges}});
 }
 
-Value::Object describe_projection(const Projection& projection, const Scope& scope) {
+Value::Object describe_projection(const Listed& listed) {
+  const Projection& projection = *listed.projection;
+  const std::string& actor = listed.key.first.actor;
   const auto nodes = static_cast<double>(projection.nodes->size());
   const double pairs = nodes * (nodes - 1);
   const auto bytes = static_cast<std::int64_t>(projection.bytes());
   return make_fields(
       {{"graphName", projection.name},
-       {"database", scope.database},
+       {"database", listed.database},
+       {"username", actor.empty() ? Value() : Value(actor)},
        {"databaseLocation", "local"},
        {"commit", projection.commit},
        {"configuration", projection.configuration},
@@ -56,9 +60,19 @@ Value::Object describe_projection(const Projection& projection, const Scope& sco
        {"memoryUsage", fmt::format("{} KiB", bytes / 1024)}});
 }
 
+/// An application that finds its fixed name in the list goes on to use or drop that projection. The
+/// caller's own projections on other branches and commits are therefore listed only for `*`.
+bool is_elsewhere(const Listed& listed, const Scope& scope) {
+  return listed.key.first.actor == scope.owner.actor && listed.key.first != scope.owner;
+}
+
 Status list_projections(const Call& call) {
-  for (const Projection::Pointer& projection : call.session.list()) {
-    if (!call[0].is_null() && call[0].text() != projection->name) continue;
+  const bool wants_all = !call[0].is_null() && call[0].text() == "*";
+  BRAID_ASSIGN(const std::vector<Listed> all, call.session.list());
+  for (const Listed& listed : all) {
+    const Projection::Pointer& projection = listed.projection;
+    const bool has_name = call[0].is_null() || call[0].text() == projection->name;
+    if (!wants_all && (!has_name || is_elsewhere(listed, call.session.scope()))) continue;
     BRAID_TRY(call.routine.budget.poll());
     std::vector<double> degrees(projection->nodes->size());
     for (const auto& [type, set] : projection->edges) {
@@ -67,7 +81,7 @@ Status list_projections(const Call& call) {
         if (set->is_undirected) ++degrees[edge.target];
       }
     }
-    Value::Object row = describe_projection(*projection, call.session.scope());
+    Value::Object row = describe_projection(listed);
     append_field(row, "degreeDistribution",
                  distribution_of(std::move(degrees), Summarized::degrees));
     BRAID_TRY(call.emit(row));
@@ -75,23 +89,85 @@ Status list_projections(const Call& call) {
   return Unit{};
 }
 
+/// The arguments of gds.graph.drop. A text is empty if it is not given.
+struct DropRequest {
+  std::string database;
+  std::string actor;
+  bool must_exist = true;
+};
+
+Status check_drop_request(const DropRequest& request, const Scope& scope) {
+  const auto graph_of = [](const std::string& name) {
+    return name.substr(0, name.find_first_of("/@"));
+  };
+  if (!request.database.empty() && graph_of(request.database) != graph_of(scope.database) &&
+      !scope.is_own_database(request.database)) {
+    return Error(ErrorCode::unsupported,
+                 "gds.graph.drop cannot drop the projection of another database")
+        .with("remedy", "call it on that graph, with the `database` that gds.graph.list shows");
+  }
+  if (request.actor.empty() || request.actor == scope.owner.actor) return Unit{};
+  BRAID_ASSIGN(const bool is_allowed, scope.is_administrator());
+  if (is_allowed) return Unit{};
+  return Error(ErrorCode::denied, "only an administrator can drop the projection of another user")
+      .with("action", "admin");
+}
+
+/// The projections with this name that the request may mean.
+Result<std::vector<Listed>> drop_candidates(const Session& session, const std::string& name,
+                                            const DropRequest& request) {
+  const Scope& scope = session.scope();
+  BRAID_ASSIGN(std::vector<Listed> all, session.list());
+  const auto is_here = [&scope](const Listed& each) {
+    return each.key.first.branch == scope.owner.branch &&
+           each.key.first.commit == scope.owner.commit;
+  };
+  const auto is_own = [&](const Listed& each) { return each.key.first.actor == scope.owner.actor; };
+  std::erase_if(all, [&](const Listed& each) {
+    if (each.key.second != name) return true;
+    if (!request.actor.empty() && each.key.first.actor != request.actor) return true;
+    // A program that merely clears its fixed name must not end the work of another.
+    if (request.actor.empty() && !request.must_exist && !is_own(each)) return true;
+    if (request.database.empty()) return is_elsewhere(each, scope);
+    return each.database != request.database &&
+           !(is_here(each) && scope.is_own_database(request.database));
+  });
+  const auto prefer = [&all](const auto& is_better) {
+    if (std::ranges::any_of(all, is_better)) std::erase_if(all, std::not_fn(is_better));
+  };
+  prefer([&](const Listed& each) { return each.database == request.database; });
+  prefer(is_own);
+  if (!request.actor.empty()) prefer(is_here);
+  return all;
+}
+
+Error ambiguous_projection(const std::vector<Listed>& candidates) {
+  const Listed& first = candidates.front();
+  return Error(ErrorCode::bad_request, fmt::format("{} projections have the name `{}`",
+                                                   candidates.size(), first.key.second))
+      .with("remedy", fmt::format("add the `database` and `username` that gds.graph.list shows, as "
+                                  "in gds.graph.drop('{}', true, '{}', '{}')",
+                                  first.key.second, first.database, first.key.first.actor));
+}
+
 Status drop_projections(const Call& call) {
   const Scope& scope = call.session.scope();
-  const auto given = [&call](std::size_t i) { return call[i].is_null() ? "" : call[i].text(); };
-  if ((!given(2).empty() && !scope.is_own_database(given(2))) ||
-      (!given(3).empty() && given(3) != scope.owner.actor)) {
-    return Error(ErrorCode::unsupported,
-                 "gds.graph.drop cannot drop the projection of another database or user")
-        .with("remedy", "call it as that user, on the graph and branch of the projection");
-  }
+  const auto given = [&call](std::size_t i) {
+    return std::string(call[i].is_null() ? "" : call[i].text());
+  };
+  const DropRequest request{given(2), given(3), call[1].is_null() || call[1].is_true()};
+  BRAID_TRY(check_drop_request(request, scope));
   if (call[0].is_null()) return call.text(0).error();
   BRAID_ASSIGN(const auto names, call.names(0, {}));
   for (const std::string& name : names) {
-    const Result<Projection::Pointer> found = call.session.get(name);
-    if (!found && (call[1].is_null() || call[1].is_true())) return found.error();
-    if (!found) continue;
-    BRAID_TRY(call.session.drop(name));
-    BRAID_TRY(call.emit(describe_projection(**found, scope)));
+    BRAID_TRY(call.routine.budget.poll());
+    BRAID_ASSIGN(const std::vector<Listed> found, drop_candidates(call.session, name, request));
+    if (found.size() > 1) return ambiguous_projection(found);
+    if (found.empty() && request.must_exist)
+      return no_projection(name, request.database.empty() ? scope.database : request.database);
+    if (found.empty()) continue;
+    BRAID_TRY(call.session.drop(found.front().key));
+    BRAID_TRY(call.emit(describe_projection(found.front())));
   }
   return Unit{};
 }
@@ -157,7 +233,8 @@ void add_catalog_procedures(Registry& registry) {
                       {"modificationTime", date_time},
                       {"schema", map},
                       {"schemaWithOrientation", map},
-                      {"commit", string}};
+                      {"commit", string},
+                      {"username", string}};
   registry.add({.name = "gds.graph.drop",
                 .arguments = {{"graphName"},
                               {"failIfMissing", boolean},

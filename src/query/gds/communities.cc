@@ -19,14 +19,14 @@ constexpr std::string_view kIntegerType = "I64?";
 
 Result<Plan> plan_weak_components(Config& config, const Selection& selection) {
   Traversal traversal{.folding = {Folding::Parallel::kept}, .weight = read_weight(config)};
-  if (!config.take("threshold").is_null()) {
-    const double threshold = config.number("threshold", 0, -1e100, 1e100);
-    if (traversal.weight) traversal.threshold = threshold;
-    // Clients send 0 by default.
-    if (!traversal.weight && threshold != 0)
-      config.refuse("threshold", "given with `relationshipWeightProperty`");
-  } else if (traversal.weight) {
-    traversal.threshold = 0;
+  if (traversal.weight) BRAID_TRY(selection.check_edge_property(*traversal.weight));
+  const double threshold = config.number("threshold", 0, -1e100, 1e100);
+  if (!traversal.weight && threshold != 0)
+    config.refuse("threshold", "given with `relationshipWeightProperty`");
+  if (threshold > 0) {
+    traversal.threshold = threshold;
+  } else {
+    traversal.weight.reset();
   }
   BRAID_ASSIGN(const auto partition, PartitionOptions::read(config, selection, "component"));
   const auto compute = [=, &selection](const Team& team,

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -137,9 +138,10 @@ void Config::ignore_tuning() {
 }
 
 Status Config::finish() const {
+  std::set<std::string> known;
+  for (const std::string& key : known_) known.insert(base::lower_case(key));
   for (const auto& [name, value] : given_.entries()) {
-    const auto lower = [](const std::string& key) { return base::lower_case(key); };
-    if (value.is_null() || std::ranges::count(known_, lower(name), lower) > 0) continue;
+    if (value.is_null() || known.contains(base::lower_case(name))) continue;
     const std::string similar = base::did_you_mean(name, known_, std::identity{});
     return Error(ErrorCode::unsupported,
                  fmt::format("{} does not support the option `{}`", owner_, name))

@@ -35,6 +35,7 @@ Result<Selection> select_owners(const Call& call, const Names& labels, const Nam
   BRAID_ASSIGN(const Selection all, select_part(call, labels, {}));
   Names owners = all.labels();
   for (const std::string& name : properties) {
+    BRAID_TRY(call.routine.budget.poll());
     BRAID_ASSIGN(const NodeProperty* const property, all.property(name));
     const auto lacks_it = [property](const std::string& label) {
       return label != "*" && !property->labels.contains(label);
@@ -87,8 +88,11 @@ class EdgeRows {
  public:
   enum class Columns : std::uint8_t { ends, value, name_and_value };
 
-  EdgeRows(Selection selection, Names properties, Columns columns)
-      : selection_(std::move(selection)), properties_(std::move(properties)), columns_(columns) {
+  EdgeRows(Selection selection, Names properties, Columns columns, datum::Budget& budget)
+      : selection_(std::move(selection)),
+        properties_(std::move(properties)),
+        columns_(columns),
+        budget_(&budget) {
     if (columns_ == Columns::ends) properties_ = {""};
   }
 
@@ -97,6 +101,7 @@ class EdgeRows {
       const std::string& type = selection_.types()[type_];
       const EdgeSet& set = selection_.edges(type);
       while (next_ < properties_.size() * static_cast<std::size_t>(set.count())) {
+        BRAID_TRY(budget_->step());
         const std::size_t arc = next_ / properties_.size();
         const auto values = set.properties.find(properties_[next_++ % properties_.size()]);
         if (columns_ != Columns::ends && values == set.properties.end()) continue;
@@ -117,6 +122,7 @@ class EdgeRows {
   Selection selection_;
   Names properties_;
   Columns columns_;
+  datum::Budget* budget_;
   std::size_t type_ = 0;
   std::size_t next_ = 0;
 };
@@ -130,13 +136,15 @@ Status stream_edges(const Call& call) {
   BRAID_ASSIGN(Selection selection, select_part(call, {}, types));
   BRAID_TRY(selection.ids().check_distinct());
   for (const std::string& name : properties) {
+    BRAID_TRY(call.routine.budget.poll());
     const auto has_it = [&](const auto& type) {
       return selection.edges(type).properties.contains(name);
     };
     if (std::ranges::count(types, "*") == 0 || std::ranges::none_of(selection.types(), has_it))
       BRAID_TRY(selection.check_edge_property(name));
   }
-  call.routine.stream = EdgeRows(std::move(selection), std::move(properties), kColumns);
+  call.routine.stream =
+      EdgeRows(std::move(selection), std::move(properties), kColumns, call.routine.budget);
   return Unit{};
 }
 
@@ -199,6 +207,7 @@ Status write_edge_set(const Call& call) {
   if (type == "*") return unknown_part("relationship type", type, selection.projection().edges);
   std::vector<std::pair<std::string, std::string>> declared;
   for (const std::string& name : names) {
+    BRAID_TRY(call.routine.budget.step());
     BRAID_TRY(selection.check_edge_property(name));
     declared.emplace_back(name, "F64?");
   }
@@ -209,6 +218,7 @@ Status write_edge_set(const Call& call) {
   std::int64_t edges = 0;
   std::int64_t values = 0;
   for (std::size_t i = 0; i < set.edges.size(); ++i) {
+    BRAID_TRY(call.routine.budget.step(1 + names.size()));
     Output::Properties properties;
     for (const std::string& name : names) {
       const double value = set.properties.at(name)[i];

@@ -71,7 +71,7 @@ Result<std::shared_ptr<const EdgeSet>> finish_edges(EdgeSet edges, const Paralle
   const auto continues = [&](std::size_t i) {
     return parallel.are_combined && i > 0 && edges.edges[order[i]] == edges.edges[order[i - 1]];
   };
-  EdgeSet out{edges.is_undirected, edges.stored_type, {}, {}, parallel};
+  EdgeSet out{edges.is_undirected, {}, {}, parallel};
   out.edges.reserve(order.size());
   for (std::size_t i = 0; i < order.size(); ++i) {
     if (!continues(i)) out.edges.push_back(edges.edges[order[i]]);

@@ -202,10 +202,7 @@ class AlgorithmCall {
   Status stream_paths() {
     constexpr std::size_t kHopBytes = 64;
     BRAID_TRY(call_.routine.memory.grow(kHopBytes * outcome().paths.targets.size()));
-    const auto* const weight =
-        columnar::find_field_as<std::string>(config_.effective(), "relationshipWeightProperty");
-    const auto values = std::make_shared<PathValues>(
-        context_, *selection_, outcome().paths, weight ? std::optional(*weight) : std::nullopt);
+    const auto values = std::make_shared<PathValues>(call_.session, *selection_, outcome().paths);
     call_.routine.stream = [selection = selection_, computed = computed_, values,
                             next = std::size_t{0}](Datum::List& row) mutable -> Result<bool> {
       const PathTree& tree = computed->outcome.paths;
@@ -268,7 +265,7 @@ class AlgorithmCall {
   Result<std::int64_t> write_edges(Output& output) {
     const PathTree& tree = outcome().paths;
     const auto paths = path_edges(tree);
-    const PathValues values(context_, *selection_, tree, {});
+    const PathValues values(call_.session, *selection_, tree);
     const apoc::Names type = {to_.type};
     runtime::GraphWriter::NewRows kind{type};
     std::int64_t count = 0;

@@ -13,6 +13,9 @@ namespace {
 using datum::Datum;
 using datum::Type;
 
+/// In the order of algebra::Direction.
+const std::initializer_list<std::string_view> kOrientations = {"NATURAL", "REVERSE", "UNDIRECTED"};
+
 /// Expands a name, a map or a list of both to entries of a name and a map of details. In a map, a
 /// string in place of the details is their `source_key`.
 Result<Datum::Map> named_entries(const Datum& given, std::string_view source_key) {
@@ -72,11 +75,12 @@ std::optional<Aggregation> read_aggregation(Config& config, std::string_view key
 }
 
 algebra::Direction read_orientation(Config& config) {
-  return static_cast<algebra::Direction>(
-      config.choice("orientation", {"NATURAL", "REVERSE", "UNDIRECTED"}));
+  return static_cast<algebra::Direction>(config.choice("orientation", kOrientations));
 }
 
-Result<ElementSpecs> parse_specs(const Datum& given, const Datum& shared, bool is_edge) {
+Result<ElementSpecs> parse_specs(const Datum& given, const Datum& shared, bool is_edge,
+                                 datum::Reservation& memory, datum::Budget& budget) {
+  constexpr std::uint64_t kSpecBytes = 512;
   const std::string_view source_key = is_edge ? "type" : "label";
   BRAID_ASSIGN(const Datum::Map entries, named_entries(given, source_key));
   if (entries.empty()) {
@@ -88,7 +92,7 @@ Result<ElementSpecs> parse_specs(const Datum& given, const Datum& shared, bool i
     Config details(value, fmt::format("the {} `{}`", source_key, name));
     ElementSpec spec{read_source(details, source_key, name)};
     if (is_edge) {
-      spec.orientation = read_orientation(details);
+      if (!details.take("orientation").is_null()) spec.orientation = read_orientation(details);
       spec.aggregation = read_aggregation(details);
       details.flag("indexInverse");  // every algorithm can follow edges backwards
     }
@@ -96,7 +100,13 @@ Result<ElementSpecs> parse_specs(const Datum& given, const Datum& shared, bool i
     BRAID_TRY(details.finish());
     BRAID_TRY(add_properties(own, is_edge, spec));
     BRAID_TRY(add_properties(shared, is_edge, spec));
-    spec.shown = details.effective();
+    BRAID_TRY(budget.poll());
+    BRAID_TRY(memory.grow(kSpecBytes * (1 + spec.properties.size())));
+    for (std::size_t i = 0; i < details.effective().names.size(); ++i) {
+      const Value::Object& all = details.effective();
+      if (all.names[i] != "orientation")
+        columnar::append_field(spec.shown, all.names[i], all.values[i]);
+    }
     if (!specs.try_emplace(name == kWildcard ? std::string(kAll) : name, std::move(spec)).second)
       return datum::invalid_argument(fmt::format("the {} `{}` is given twice", source_key, name));
   }
@@ -110,6 +120,10 @@ Value shown_specs(const ElementSpecs& specs) {
     for (const auto& [key, property] : spec.properties)
       columnar::append_field(properties, key, property.shown);
     Value::Object shown = spec.shown;
+    if (spec.orientation) {
+      const auto position = static_cast<std::size_t>(*spec.orientation);
+      columnar::append_field(shown, "orientation", std::string(kOrientations.begin()[position]));
+    }
     columnar::append_field(shown, "properties", std::move(properties));
     columnar::append_field(all, name, std::move(shown));
   }

@@ -30,16 +30,17 @@ struct ElementSpec {
   std::string source;
   std::map<std::string, PropertySpec> properties = {};
   // Of an edge type.
-  algebra::Direction orientation = algebra::Direction::outgoing;
+  /// Unset if it is not given.
+  std::optional<algebra::Direction> orientation = {};
   std::optional<Aggregation> aggregation = {};
-  /// The long form, without its properties.
+  /// The long form, without its properties and its orientation.
   Value::Object shown = {};
 };
 using ElementSpecs = std::map<std::string, ElementSpec>;
 
 /// `shared` holds the properties that all of the labels or types get.
 Result<ElementSpecs> parse_specs(const datum::Datum& given, const datum::Datum& shared,
-                                 bool is_edge);
+                                 bool is_edge, datum::Reservation& memory, datum::Budget& budget);
 /// The long form.
 Value shown_specs(const ElementSpecs& specs);
 /// Nothing for DEFAULT.

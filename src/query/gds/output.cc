@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/references.h"
+#include "base/util/warnings.h"
 #include "query/datum/compare.h"
 #include "query/plan/names.h"
 
@@ -119,10 +120,11 @@ Result<bool> Output::create_edge(runtime::GraphWriter::NewRows& kind, Edge edge,
 
 void Output::finish() {
   if (skipped_ == 0) return;
-  context_.warnings.push_back(fmt::format(
-      "nothing was written for {} of the nodes of the projection `{}`, which the graph no longer "
-      "has; project the graph again",
-      skipped_, selection_.projection().name));
+  context_.warnings.push_back(
+      base::note("deleted_nodes", fmt::format("nothing was written for {} of the nodes of the "
+                                              "projection `{}`, which the graph no longer "
+                                              "has; project the graph again",
+                                              skipped_, selection_.projection().name)));
 }
 
 }  // namespace braid::gds

@@ -29,6 +29,14 @@ Result<std::vector<Vertex>> read_targets(Config& config, const Selection& select
   return targets;
 }
 
+/// 0 for the source, and for a vertex that was not reached. Requires: no parallel arcs.
+double arc_weight(const Digraph& graph, Vertex parent, Vertex vertex) {
+  if (parent == kNoVertex || parent == vertex) return 0;
+  const std::span<const Vertex> neighbors = graph.neighbors(parent);
+  const auto position = std::ranges::lower_bound(neighbors, vertex) - neighbors.begin();
+  return graph.weight(graph.begin(parent) + static_cast<std::size_t>(position));
+}
+
 template <bool kHasTargets>
 Result<Plan> plan_dijkstra(Config& config, const Selection& selection) {
   BRAID_ASSIGN(const Vertex source, selection.vertex_of(config.take("sourceNode"), "sourceNode"));
@@ -54,6 +62,7 @@ Result<Plan> plan_dijkstra(Config& config, const Selection& selection) {
     for (Vertex vertex = 0; vertex < graph.size(); ++vertex) {
       tree.parents.push_back(search.parent(vertex));
       tree.costs.push_back(search.distance(vertex));
+      tree.steps.push_back(arc_weight(graph, search.parent(vertex), vertex));
     }
     return Outcome{.paths = std::move(tree),
                    .summarize = [](const Outcome&) { return Value::Object(); }};

@@ -3,10 +3,14 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <map>
+#include <set>
 
 #include <fmt/format.h>
 
+#include "query/algorithms/known_names.h"
 #include "query/algorithms/subgraph.h"
+#include "query/algorithms/undirected_types.h"
 #include "query/gds/call.h"
 #include "query/gds/native_spec.h"
 
@@ -35,19 +39,62 @@ Result<ParallelEdges> parallel_edges_of(const std::string& type, const ElementSp
   return out;
 }
 
+/// The sorted labels or types of the graph that the specifications read. Nothing for all.
+std::optional<std::vector<std::string>> sources_of(const std::set<std::string>& names) {
+  if (names.contains(std::string(kWildcard))) return std::nullopt;
+  return std::vector(names.begin(), names.end());
+}
+
+std::set<std::string> named_sources(const ElementSpecs& specs) {
+  std::set<std::string> names;
+  for (const auto& [name, spec] : specs) names.insert(spec.source);
+  return names;
+}
+
+/// A property is known if one of the labels or types for which it is projected has it.
+Status check_projected_properties(runtime::GraphView& graph, Type kind, const ElementSpecs& specs) {
+  std::map<std::string, std::set<std::string>> owners;
+  for (const auto& [name, spec] : specs) {
+    BRAID_TRY(graph.context().budget.step(spec.properties.size()));
+    for (const auto& [key, property] : spec.properties) {
+      if (property.source != kWildcard) owners[property.source].insert(spec.source);
+    }
+  }
+  for (const auto& [property, names] : owners) {
+    BRAID_TRY(graph.context().budget.poll());
+    BRAID_TRY(algorithms::check_property(graph, kind, sources_of(names), property));
+  }
+  return Unit{};
+}
+
+Status check_projected_names(runtime::GraphView& graph, const ElementSpecs& labels,
+                             const ElementSpecs& types) {
+  const auto without_wildcard = [](const ElementSpecs& specs) {
+    std::set<std::string> names = named_sources(specs);
+    names.erase(std::string(kWildcard));
+    return sources_of(names);
+  };
+  algorithms::Options named;
+  named.labels = without_wildcard(labels);
+  named.types = without_wildcard(types);
+  BRAID_TRY(algorithms::read_tables(graph, named));
+  BRAID_TRY(algorithms::check_names(graph, named));
+  BRAID_TRY(check_projected_properties(graph, Type::node, labels));
+  return check_projected_properties(graph, Type::edge, types);
+}
+
 class NativeProjector {
  public:
   NativeProjector(runtime::Context& context, Projection& out)
       : context_(context),
         graph_(context.graph),
         nodes_(graph_),
+        undirected_(graph_),
         memory_(context.budget),
         out_(out) {}
 
   Status read_nodes(const ElementSpecs& specs) {
-    selection_.labels.emplace();
-    for (const auto& [name, spec] : specs) selection_.labels->push_back(spec.source);
-    if (std::ranges::count(*selection_.labels, kWildcard) > 0) selection_.labels.reset();
+    selection_.labels = sources_of(named_sources(specs));
     selection_.types.emplace();
     BRAID_ASSIGN(const auto tables, algorithms::read_tables(graph_, selection_));
     BRAID_TRY(nodes_.read(tables, selection_));
@@ -60,11 +107,12 @@ class NativeProjector {
         prefix = runtime::GraphView::element_id_prefix(table);
       set.add(table.type().id, prefix, graph_.id(node).text());
     }
+    std::uint64_t bytes = set.bytes();
     for (const auto& [name, spec] : specs) {
+      BRAID_TRY(context_.budget.poll());
       BRAID_ASSIGN(set.labels[name], members_of(spec.source, specs.size() == 1));
-      if (set.labels[name].empty() && spec.source != kWildcard)
-        warn(fmt::format("no node has the label `{}`", spec.source));
-      BRAID_TRY(context_.budget.check_room(set.bytes()));
+      bytes += sizeof(Vertex) * set.labels[name].capacity();
+      BRAID_TRY(context_.budget.check_room(bytes));
     }
     set.finish();
     BRAID_TRY(memory_.grow(set.bytes()));
@@ -72,25 +120,30 @@ class NativeProjector {
     return read_node_properties(specs);
   }
 
-  Status read_edges(const std::string& type, const ElementSpec& spec, bool validates) {
+  /// Sets the orientation of `spec`, unless it is given.
+  Status read_edges(const std::string& type, ElementSpec& spec, bool validates) {
+    BRAID_TRY(context_.budget.poll());
     BRAID_ASSIGN(const ParallelEdges parallel, parallel_edges_of(type, spec));
     selection_.types.reset();
     if (spec.source != kWildcard) selection_.types = {spec.source};
     BRAID_ASSIGN(const auto tables, algorithms::read_tables(graph_, selection_));
     datum::Reservation working(context_.budget);
+    const bool tests_edges = !spec.orientation && spec.source == kWildcard && !undirected_.empty();
+    const bool wants_elements = tests_edges || !spec.properties.empty();
     BRAID_ASSIGN(algorithms::SelectedEdges read,
-                 nodes_.read_edges(tables, selection_, !spec.properties.empty(), working));
+                 nodes_.read_edges(tables, selection_, wants_elements, working));
     if (validates) BRAID_TRY(check_no_edge_is_left_out(spec.source));
-    if (read.edges.empty() && spec.source != kWildcard)
-      warn(fmt::format("no edge of the type `{}` joins two of the projected nodes", spec.source));
-    EdgeSet set{spec.orientation == algebra::Direction::both,
-                spec.source == kWildcard ? "" : spec.source,
-                std::move(read.edges),
-                {}};
+    if (!spec.orientation) {
+      BRAID_ASSIGN(const bool is_undirected,
+                   tests_edges ? are_undirected(read.elements) : undirected_.has_type(spec.source));
+      spec.orientation = is_undirected ? algebra::Direction::both : algebra::Direction::outgoing;
+    }
+    EdgeSet set{spec.orientation == algebra::Direction::both, std::move(read.edges), {}};
     for (Edge& edge : set.edges) {
       if (spec.orientation == algebra::Direction::incoming) std::swap(edge.source, edge.target);
     }
     for (const auto& [name, property] : spec.properties) {
+      BRAID_TRY(context_.budget.poll());
       BRAID_TRY(working.grow(sizeof(double) * set.edges.size()));
       BRAID_ASSIGN(set.properties[name],
                    edge_values(read.elements, property, parallel.aggregations.at(name)));
@@ -100,7 +153,17 @@ class NativeProjector {
   }
 
  private:
-  void warn(std::string text) { context_.warnings.push_back(std::move(text)); }
+  /// A projected type has one orientation, so a mixture is refused.
+  Result<bool> are_undirected(std::span<const Element> edges) const {
+    BRAID_ASSIGN(const std::vector<bool> flags, undirected_.flags_of(edges));
+    const auto count = std::count(flags.begin(), flags.end(), true);
+    if (count == 0 || count == std::ssize(flags)) return count > 0;
+    return datum::invalid_argument("'*' selects both directed and undirected edge types")
+        .with("option", "orientation")
+        .with("remedy",
+              "list the types, so that each keeps its own direction, or state one for all, as in "
+              "{ALL: {type: '*', orientation: 'UNDIRECTED'}}");
+  }
 
   Result<std::vector<Vertex>> members_of(const std::string& label, bool is_only) {
     if (is_only || label == kWildcard) return algorithms::all_vertices(nodes_.size());
@@ -116,6 +179,7 @@ class NativeProjector {
   Status read_node_properties(const ElementSpecs& specs) {
     std::map<std::string, const PropertySpec*> sources;
     for (const auto& [label, spec] : specs) {
+      BRAID_TRY(context_.budget.step(spec.properties.size()));
       for (const auto& [name, property] : spec.properties) {
         out_.properties[name].labels.insert(label);
         if (sources.try_emplace(name, &property).first->second->shown == property.shown) continue;
@@ -134,6 +198,7 @@ class NativeProjector {
   Result<NodeColumn> node_values(const NodeProperty& property, const PropertySpec& spec) {
     std::vector<Vertex> positions(nodes_.size(), kNoVertex);
     for (const std::string& label : property.labels) {
+      BRAID_TRY(context_.budget.poll());
       for (const Vertex member : out_.nodes->labels.at(label)) positions[member] = 0;
     }
     std::vector<Element> owners;
@@ -144,16 +209,13 @@ class NativeProjector {
     }
     datum::Reservation working(context_.budget);
     NodeColumn column;
-    bool is_found = owners.empty() || !spec.fallback.is_null();
     const auto add = [&](std::size_t i, const Datum& stored) -> Status {
       const Datum& value = stored.is_null() ? spec.fallback : stored;
-      is_found = is_found || !stored.is_null();
       if (column.push_back(value)) return working.resize(2 * column.bytes());
       return algorithms::not_numeric(spec.source, graph_.element_id(owners[i]).text(), column,
                                      value);
     };
     BRAID_TRY(algorithms::read_property(graph_, Type::node, owners, spec.source, add));
-    if (!is_found) warn(fmt::format("none of these nodes has the property `{}`", spec.source));
     return column.gather(positions);
   }
 
@@ -161,10 +223,8 @@ class NativeProjector {
                                           Aggregation how) {
     if (spec.source == kWildcard) return std::vector<double>(edges.size(), 1);
     std::vector<double> values(edges.size(), missing_edge_value(spec, how));
-    bool is_found = edges.empty() || !spec.fallback.is_null();
     const auto add = [&](std::size_t i, const Datum& value) -> Status {
       if (value.is_null()) return Unit{};
-      is_found = true;
       if (how != Aggregation::count && !value.is_number()) {
         return datum::invalid_argument(
             fmt::format("the property `{}` of the edge `{}` has the type {}; it must be a number",
@@ -174,7 +234,6 @@ class NativeProjector {
       return Unit{};
     };
     BRAID_TRY(algorithms::read_property(graph_, Type::edge, edges, spec.source, add));
-    if (!is_found) warn(fmt::format("none of these edges has the property `{}`", spec.source));
     return values;
   }
 
@@ -203,6 +262,7 @@ class NativeProjector {
   runtime::GraphView& graph_;
   algorithms::Options selection_;
   SelectedNodes nodes_;
+  const algorithms::UndirectedTypes undirected_;
   datum::Reservation memory_;
   Projection& out_;
 };
@@ -217,11 +277,15 @@ Status project_natively(const Call& call) {
   const Datum edge_properties = config.take("relationshipProperties");
   const bool validates = config.flag("validateRelationships");
   BRAID_TRY(config.finish());
-  BRAID_ASSIGN(const ElementSpecs labels, parse_specs(call[1], node_properties, false));
-  BRAID_ASSIGN(const ElementSpecs types, parse_specs(call[2], edge_properties, true));
+  apoc::Routine& routine = call.routine;
+  BRAID_ASSIGN(const ElementSpecs labels,
+               parse_specs(call[1], node_properties, false, routine.memory, routine.budget));
+  BRAID_ASSIGN(ElementSpecs types,
+               parse_specs(call[2], edge_properties, true, routine.memory, routine.budget));
+  BRAID_TRY(check_projected_names(routine.graph, labels, types));
   NativeProjector projector(call.session.context(), projection);
   BRAID_TRY(projector.read_nodes(labels));
-  for (const auto& [type, spec] : types) BRAID_TRY(projector.read_edges(type, spec, validates));
+  for (auto& [type, spec] : types) BRAID_TRY(projector.read_edges(type, spec, validates));
   config.note("nodeProjection", shown_specs(labels));
   config.note("relationshipProjection", shown_specs(types));
   Value::Object row = projection.configuration = config.effective();

@@ -4,12 +4,15 @@
 // then one for the edges. Nodes are numbered as they arrive, and sorted at the end.
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <limits>
+#include <set>
 #include <tuple>
 #include <unordered_map>
 
 #include <fmt/format.h>
 
+#include "base/util/similar_name.h"
 #include "query/algorithms/subgraph.h"
 #include "query/apoc/inner_statements.h"
 #include "query/datum/convert.h"
@@ -69,9 +72,9 @@ class ProjectionBuilder {
   const std::string& name() const { return out_.name; }
 
   /// Requires: all options of `config` have been read.
-  Status configure(const Config& config, std::vector<std::string> undirected_types) {
+  Status configure(const Config& config, const std::vector<std::string>& undirected_types) {
     BRAID_TRY(session_.check_new(out_.name));
-    undirected_ = std::move(undirected_types);
+    undirected_.insert(undirected_types.begin(), undirected_types.end());
     out_.configuration = config.effective();
     return config.finish();
   }
@@ -99,28 +102,34 @@ class ProjectionBuilder {
 
   Result<Value::Object> finish() && {
     BRAID_ASSIGN(const std::vector<Vertex> vertices, finish_nodes());
-    const auto lists = [this](std::string_view type) {
-      return std::ranges::count(undirected_, type) > 0;
-    };
     for (const std::string& type : undirected_) {
       if (type == "*" || edges_.contains(type) || edges_.empty()) continue;
-      return datum::invalid_argument(fmt::format(
+      const Error error = datum::invalid_argument(fmt::format(
           "`undirectedRelationshipTypes` names `{}`, but no row has that `relationshipType`",
           type));
+      return base::suggesting(error, type, edges_,
+                              [](const auto& entry) { return std::string_view(entry.first); });
     }
     if (edges_.empty()) edges_[std::string(kAll)] = {};
     for (auto& [type, set] : edges_) {
-      set.is_undirected = lists("*") || lists(type);
-      if (type != kAll) set.stored_type = type;
+      set.is_undirected = undirected_.contains("*") || undirected_.contains(type);
       for (Edge& edge : set.edges) edge = {vertices[edge.source], vertices[edge.target]};
+      // A property without any value is probably misspelt, so no algorithm may find it.
+      std::erase_if(set.properties, [this](const auto& entry) {
+        return !given_edge_properties_.contains(entry.first);
+      });
+      BRAID_TRY(budget().poll());
+      BRAID_TRY(budget().check_room(set.bytes()));
       for (auto& [key, values] : set.properties) values.resize(set.edges.size(), kMissingValue);
-      BRAID_ASSIGN(out_.edges[type], finish_edges(std::move(set), {}, session_.context().budget));
+      BRAID_ASSIGN(out_.edges[type], finish_edges(std::move(set), {}, budget()));
     }
     Value::Object result = make_fields({{"graphName", out_.name},
                                         {"nodeCount", std::int64_t{out_.nodes->size()}},
                                         {"relationshipCount", out_.edge_count()},
                                         {"projectMillis", watch_.elapsed_ms()},
                                         {"configuration", out_.configuration}});
+    if (const Value* const query = columnar::find_field(out_.configuration, "query"))
+      append_field(result, "query", *query);
     BRAID_TRY(session_.add(std::move(out_)));
     return result;
   }
@@ -137,6 +146,8 @@ class ProjectionBuilder {
     NodeColumn values;
     std::vector<Vertex> owners;
   };
+
+  datum::Budget& budget() const { return session_.context().budget; }
 
   Result<Vertex> intern(Node node) {
     constexpr std::size_t kNodeBytes = 128;
@@ -179,6 +190,7 @@ class ProjectionBuilder {
     if (!properties.is(Type::map))
       return datum::wrong_type(kAggregateName, "a Map of node properties", properties);
     nodes_[vertex].has_properties = !properties.entries().empty();
+    BRAID_TRY(budget().step(properties.entries().size()));
     for (const auto& [key, number] : properties.entries()) {
       Property& property = properties_[key];
       const std::uint64_t before = property.values.bytes();
@@ -200,6 +212,7 @@ class ProjectionBuilder {
     }
     if (!names) return datum::wrong_type(kAggregateName, "a label or a list of labels", given);
     nodes_[vertex].has_labels = !names->empty();
+    BRAID_TRY(budget().step(names->size()));
     for (const std::string& label : *names) labels_[label].push_back(vertex);
     return memory_.grow(2 * sizeof(Vertex) * names->size());
   }
@@ -212,7 +225,6 @@ class ProjectionBuilder {
     auto found = edges_.find(type);
     if (found == edges_.end()) found = edges_.try_emplace(std::string(type)).first;
     EdgeSet& set = found->second;
-    std::uint64_t bytes = 2 * sizeof(Edge);
     if (const Datum& given = data.edge_properties; !given.is_null()) {
       if (!given.is(Type::map))
         return datum::wrong_type("`relationshipProperties`", "a Map", given);
@@ -220,13 +232,17 @@ class ProjectionBuilder {
         if (!value.is_null() && !value.is_number())
           return datum::wrong_type(fmt::format("the edge property `{}`", key), "a number", value);
         std::vector<double>& values = set.properties[key];
-        bytes += 2 * sizeof(double) * (set.edges.size() + 1 - values.size());
+        const std::size_t added = set.edges.size() + 1 - values.size();
+        BRAID_TRY(budget().step(added));
+        BRAID_TRY(memory_.grow(2 * sizeof(double) * added));
+        if (!value.is_null() && (values.empty() || std::isnan(values.back())))
+          given_edge_properties_.insert(key);
         values.resize(set.edges.size(), kMissingValue);
         values.push_back(value.is_null() ? kMissingValue : value.as_real());
       }
     }
     set.edges.push_back(edge);
-    return memory_.grow(bytes);
+    return memory_.grow(2 * sizeof(Edge));
   }
 
   std::string name_of_node(Vertex vertex) const {
@@ -278,12 +294,14 @@ class ProjectionBuilder {
         labels_[std::string(kAll)].push_back(arrivals[vertex]);
     }
     for (auto& [label, members] : labels_) {
+      BRAID_TRY(budget().step(members.size()));
       for (Vertex& member : members) member = vertices[member];
       std::ranges::sort(members);
       set.labels[label].assign(members.begin(), std::ranges::unique(members).begin());
     }
     for (auto& [key, property] : properties_) {
-      BRAID_TRY(session_.context().budget.poll());
+      BRAID_TRY(budget().poll());
+      if (property.values.present_count() == 0) continue;  // as for the properties of edges
       std::vector<Vertex> positions(vertices.size(), kNoVertex);
       for (Vertex i = 0; i < property.owners.size(); ++i)
         positions[vertices[property.owners[i]]] = i;
@@ -305,7 +323,9 @@ class ProjectionBuilder {
   Stopwatch watch_;
   datum::Reservation memory_;
   Projection out_;
-  std::vector<std::string> undirected_;
+  std::set<std::string> undirected_;
+  /// The edge properties that are not null in every row.
+  std::set<std::string> given_edge_properties_;
   bool takes_nodes_ = true;
   std::vector<Node> nodes_;
   runtime::ElementMap by_element_;
@@ -324,9 +344,7 @@ class ProjectionAccumulator final : public datum::Accumulator {
              std::size_t group_count) override {
     builders_.resize(group_count);
     for (std::size_t row = 0; row < groups.size(); ++row) {
-      const auto argument = [&](std::size_t i) {
-        return i < arguments.size() ? (*arguments[i])[row] : Datum();
-      };
+      const auto argument = [&](std::size_t i) { return (*arguments[i])[row]; };
       const Datum name = argument(0);
       if (!name.is(Type::string)) return datum::wrong_type("`graphName`", "a String", name);
       std::unique_ptr<ProjectionBuilder>& builder = builders_[groups[row]];
@@ -336,16 +354,19 @@ class ProjectionAccumulator final : public datum::Accumulator {
         Config config(argument(4), std::string(kAggregateName));
         config.ignore_tuning();
         config.names("inverseIndexedRelationshipTypes", {});
-        std::vector<std::string> undirected = config.names("undirectedRelationshipTypes", {});
-        BRAID_TRY(builder->configure(config, std::move(undirected)));
+        const std::vector<std::string> undirected = config.names("undirectedRelationshipTypes", {});
+        config.note("query", std::string(argument(5).text()));
+        BRAID_TRY(builder->configure(config, undirected));
       } else if (builder->name() != name.text()) {
         return datum::invalid_argument(
             "the rows of one group name different projections; group them by that name");
       }
-      BRAID_ASSIGN(const RowData data, RowData::of(argument(3)));
+      const Datum given = argument(3);
+      BRAID_TRY(context_.budget.step(1 + (given.is(Type::map) ? given.entries().size() : 0)));
+      BRAID_ASSIGN(const RowData data, RowData::of(given));
       BRAID_TRY(builder->add_row(argument(1), argument(2), data));
     }
-    return context_.budget.step(groups.size());
+    return Unit{};
   }
 
   Result<datum::Column> finish(std::size_t group_count) override {

@@ -5,6 +5,7 @@
 // a new Projection that shares the unchanged parts. Layer: gds. Threads: any.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -12,6 +13,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/env/mutex.h"
@@ -133,8 +135,6 @@ struct ParallelEdges {
 struct EdgeSet {
   /// An undirected edge is stored once, from its lower vertex, and counts twice.
   bool is_undirected = false;
-  /// The type of the graph's edges that it was read from. Empty if that is not known.
-  std::string stored_type;
   /// Sorted.
   std::vector<Edge> edges;
   /// One value for each edge. A missing one is NaN.
@@ -147,6 +147,9 @@ struct EdgeSet {
     return edges.size() * (sizeof(Edge) + (sizeof(double) * properties.size()));
   }
 };
+
+/// The branches that a snapshot reads, each up to a position.
+using Lineage = std::vector<std::pair<BranchIncarnation, Position>>;
 
 struct Projection {
   using Pointer = std::shared_ptr<const Projection>;
@@ -162,6 +165,10 @@ struct Projection {
   Value commit = {};
   std::string rules = {};
   Position erased_at = {};
+  Lineage lineage = {};
+  /// The steady time of its last use, which all its versions share.
+  std::shared_ptr<std::atomic<std::int64_t>> used_ns =
+      std::make_shared<std::atomic<std::int64_t>>();
 
   std::int64_t edge_count() const;
   std::uint64_t bytes() const;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/similar_name.h"
 #include "query/algorithms/options.h"
 
 namespace braid::gds {
@@ -16,7 +17,7 @@ template <class Known>
 Result<Selection::Names> resolve_names(const Selection::Names& given, const Known& known,
                                        std::string_view kind) {
   std::set<std::string> names;
-  for (const std::string& name : given) {
+  for (const std::string& name : std::set(given.begin(), given.end())) {
     if (name == "*") {
       for (const auto& entry : known) names.insert(entry.first);
     } else if (known.contains(name)) {
@@ -44,10 +45,13 @@ Error unknown_part_among(std::string_view kind, std::string_view name,
                          const std::vector<std::string>& known) {
   constexpr std::size_t kListedMax = 20;
   const auto listed = std::span(known).first(std::min(known.size(), kListedMax));
+  std::string remedy = base::did_you_mean(name, known, std::identity{});
+  if (remedy.empty()) {
+    remedy = "project at least one row that has it";
+    if (!known.empty()) remedy += fmt::format(", or use one of: {}", fmt::join(listed, ", "));
+  }
   return datum::invalid_argument(fmt::format("the projection has no {} `{}`", kind, name))
-      .with("remedy", known.empty() ? "name it in gds.graph.project"
-                                    : fmt::format("name it in gds.graph.project, or use one of: {}",
-                                                  fmt::join(listed, ", ")));
+      .with("remedy", remedy);
 }
 
 Result<Selection> Selection::of(Projection::Pointer projection, NodeIds& ids, const Names& labels,
@@ -138,6 +142,7 @@ Result<algorithms::Digraph> Selection::fold(const Traversal& traversal,
   std::vector<std::pair<std::vector<Edge>, std::vector<double>>> copies(types_.size());
   std::vector<algorithms::EdgeList> lists;
   for (std::size_t i = 0; i < types_.size(); ++i) {
+    BRAID_TRY(team.budget().poll());
     const EdgeSet& set = edges(types_[i]);
     if (set.edges.empty()) continue;
     lists.push_back(

@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "query/runtime/graph/virtual_edges.h"
+
 namespace braid::gds {
 namespace {
 
@@ -31,6 +33,8 @@ Error name_taken(const std::string& name) {
       .with("remedy", "choose another name, or drop it first with gds.graph.drop(name, false)");
 }
 
+}  // namespace
+
 Error no_projection(const std::string& name, const std::string& database) {
   return Error(ErrorCode::not_found,
                fmt::format("graph with name `{}` does not exist on database `{}`", name, database))
@@ -38,15 +42,15 @@ Error no_projection(const std::string& name, const std::string& database) {
       .with("projection", name)
       .with("remedy",
             "create it with gds.graph.project. A projection belongs to one actor and one branch, "
-            "and ends with its process, an erasure or a change of row rules. With several "
-            "servers, connect to the writer with bolt://");
+            "and ends with its process, an erasure, a change of row rules, a day without use, or "
+            "when other actors need its memory. With several servers, connect to the writer with "
+            "bolt://");
 }
-
-}  // namespace
 
 Result<Session*> Session::of(runtime::Context& context, ScopeFinder find_scope) {
   if (context.gds_state == nullptr) {
     BRAID_ASSIGN(Scope scope, find_scope(context));
+    Catalog::drop_expired(context.request.clock.steady_ns());
     scope.catalog->drop_if([&scope](const Catalog::Key& key, const Projection& projection) {
       return key.first == scope.owner && projection.rules != scope.rules;
     });
@@ -58,12 +62,13 @@ Result<Session*> Session::of(runtime::Context& context, ScopeFinder find_scope) 
 Projection::Pointer Session::find(const std::string& name) const {
   const Catalog::Key key(scope_.owner, name);
   const StagedEdits* const staged = staged_in(context_);
-  const Projection::Pointer found = staged != nullptr && staged->results.contains(key)
-                                        ? staged->results.at(key)
-                                        : scope_.catalog->find(key);
-  const bool is_usable =
-      found != nullptr && found->rules == scope_.rules && found->erased_at >= scope_.erased_at;
-  return is_usable ? found : nullptr;
+  Projection::Pointer found = staged != nullptr && staged->results.contains(key)
+                                  ? staged->results.at(key)
+                                  : scope_.catalog->find(key);
+  if (found == nullptr || found->rules != scope_.rules || found->erased_at < scope_.erased_at)
+    return nullptr;
+  found->used_ns->store(context_.request.clock.steady_ns(), std::memory_order_relaxed);
+  return found;
 }
 
 Result<Projection::Pointer> Session::get(const std::string& name) const {
@@ -71,44 +76,64 @@ Result<Projection::Pointer> Session::get(const std::string& name) const {
   return no_projection(name, scope_.database);
 }
 
-Catalog::Entries Session::visible() const {
-  Catalog::Entries all = scope_.catalog->of_actor(scope_.owner.actor);
+Result<std::vector<Listed>> Session::list() const {
+  Catalog::Entries all = scope_.catalog->entries();
   if (const StagedEdits* const staged = staged_in(context_)) {
     for (const auto& [key, projection] : staged->results) all[key] = projection;
   }
-  std::erase_if(all, [this](const auto& entry) {
-    return entry.second == nullptr || entry.second->rules != scope_.rules;
-  });
-  return all;
-}
-
-std::vector<Projection::Pointer> Session::list() const {
-  std::vector<Projection::Pointer> own;
-  for (const auto& [key, projection] : visible()) {
-    if (key.first == scope_.owner) own.push_back(projection);
+  std::vector<Listed> listed;
+  for (const auto& [key, projection] : all) {
+    BRAID_TRY(context_.budget.step());
+    if (projection == nullptr) continue;
+    if (key.first.actor != scope_.owner.actor || projection->rules != scope_.rules) {
+      BRAID_ASSIGN(const bool is_allowed, scope_.is_administrator());
+      if (!is_allowed) continue;
+    }
+    std::optional<std::string> database = scope_.database;
+    if (key.first != scope_.owner) {
+      BRAID_ASSIGN(database, scope_.database_of(key.first));
+    }
+    if (database) listed.push_back({key, projection, *std::move(database)});
   }
-  return own;
+  return listed;
 }
 
 Error Session::out_of_memory() const {
   constexpr std::size_t kNamed = 5;
-  std::vector<std::pair<std::uint64_t, std::string>> sizes;
-  for (const auto& [key, projection] : visible()) {
-    const char* const place = key.first == scope_.owner ? "" : " on another branch or commit";
-    sizes.emplace_back(projection->bytes(),
-                       fmt::format("'{}'{} ({} bytes)", key.second, place, projection->bytes()));
-  }
-  std::ranges::sort(sizes, std::greater{});
+  Result<std::vector<Listed>> all = list();
+  if (!all) return all.error();
+  std::ranges::stable_sort(*all, std::greater{},
+                           [](const Listed& each) { return each.projection->bytes(); });
   std::vector<std::string> largest;
-  for (const auto& [bytes, text] : std::span(sizes).first(std::min(kNamed, sizes.size())))
-    largest.push_back(text);
+  for (const Listed& each : std::span(*all).first(std::min(kNamed, all->size()))) {
+    const Owner& owner = each.key.first;
+    const std::string place =
+        owner == scope_.owner ? "" : fmt::format(", true, '{}', '{}'", each.database, owner.actor);
+    largest.push_back(
+        fmt::format("('{}'{}) for {} bytes", each.key.second, place, each.projection->bytes()));
+  }
   return Error(ErrorCode::resource_limit, "there is not enough memory for more projections")
       .with("resource", "projection_bytes")
       .with("limit", HeldMemory::total_max())
-      .with("remedy", largest.empty()
-                          ? "project less, or give the process more memory"
-                          : fmt::format("drop some with gds.graph.drop; your largest are {}",
-                                        fmt::join(largest, ", ")));
+      .with("remedy",
+            largest.empty()
+                ? "project less, give the process more memory, or have an administrator drop the "
+                  "projections of other actors"
+                : fmt::format("gds.graph.list('*') shows the projections; call gds.graph.drop "
+                              "with {}",
+                              fmt::join(largest, ", or ")));
+}
+
+Status Session::make_room(std::uint64_t growth_bytes) const {
+  const std::uint64_t total = HeldMemory::total();
+  if (total <= HeldMemory::total_max()) return Unit{};
+  Catalog::Demand demand{scope_.owner.actor, growth_bytes, total - HeldMemory::total_max(),
+                         HeldMemory::total_max(), context_.request.clock.steady_ns()};
+  if (const StagedEdits* const staged = staged_in(context_)) {
+    for (const auto& [key, projection] : staged->results)
+      demand.staged_bytes += projection != nullptr ? projection->bytes() : 0;
+  }
+  return Catalog::make_room(demand) ? Status(Unit{}) : out_of_memory();
 }
 
 Status Session::stage(Catalog::Edit edit, bool is_drop) {
@@ -122,8 +147,9 @@ Status Session::stage(Catalog::Edit edit, bool is_drop) {
   BRAID_TRY(context_.budget.step(staged->edits.size()));
   const Projection::Pointer before = find(edit.key.second);
   BRAID_ASSIGN(const Projection::Pointer after, edit.change(before));
-  const bool grows = after != nullptr && (before == nullptr || after->bytes() > before->bytes());
-  if (grows && HeldMemory::total() > HeldMemory::total_max()) return out_of_memory();
+  const std::uint64_t before_bytes = before == nullptr ? 0 : before->bytes();
+  if (after != nullptr && after->bytes() > before_bytes)
+    BRAID_TRY(make_room(after->bytes() - before_bytes));
   staged->results[edit.key] = after;
   // The edits of a dropped projection need not be kept, and they would hold its memory.
   const auto first = std::ranges::find(staged->edits, edit.key, &Catalog::Edit::key);
@@ -147,6 +173,8 @@ Status Session::add(Projection projection) {
   projection.created = projection.modified = context_.request.now;
   projection.rules = scope_.rules;
   projection.erased_at = scope_.erased_at;
+  projection.lineage = scope_.lineage;
+  *projection.used_ns = context_.request.clock.steady_ns();
   const auto made = std::make_shared<const Projection>(std::move(projection));
   const auto create = [made](const Projection::Pointer& present) -> Result<Projection::Pointer> {
     if (present != nullptr && present->rules == made->rules) return name_taken(made->name);
@@ -155,11 +183,11 @@ Status Session::add(Projection projection) {
   return stage({{scope_.owner, made->name}, create, /*is_creation=*/true}, /*is_drop=*/false);
 }
 
-Status Session::drop(const std::string& name) {
+Status Session::drop(const Catalog::Key& key) {
   const auto remove = [](const Projection::Pointer&) -> Result<Projection::Pointer> {
     return Projection::Pointer();
   };
-  return stage({{scope_.owner, name}, remove}, /*is_drop=*/true);
+  return stage({key, remove}, /*is_drop=*/true);
 }
 
 Status Session::edit(const Projection& projection, std::function<Status(Projection&)> change) {
@@ -177,6 +205,13 @@ Status Session::edit(const Projection& projection, std::function<Status(Projecti
 
 NodeIds& Session::ids_of(const Projection& projection) {
   return ids_.try_emplace(projection.nodes.get(), context_, projection.nodes).first->second;
+}
+
+Result<Element> Session::path_edge(Element source, Element target, double cost) {
+  const std::tuple key(source, target, cost);
+  if (const auto known = path_edges_.find(key); known != path_edges_.end()) return known->second;
+  BRAID_ASSIGN(const Element edge, runtime::add_virtual_edge(context_.graph, source, target, cost));
+  return path_edges_[key] = edge;
 }
 
 Result<Element> Session::node(const Datum& id) {

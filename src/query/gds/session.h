@@ -7,12 +7,20 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "query/gds/node_ids.h"
 #include "query/gds/procedures.h"
 
 namespace braid::gds {
+
+/// A projection that the caller may list and drop.
+struct Listed {
+  Catalog::Key key;
+  Projection::Pointer projection;
+  std::string database;
+};
 
 class Session {
  public:
@@ -27,14 +35,15 @@ class Session {
   Projection::Pointer find(const std::string& name) const;
   /// `not_found` if there is none.
   Result<Projection::Pointer> get(const std::string& name) const;
-  /// By name.
-  std::vector<Projection::Pointer> list() const;
+  /// The caller's projections on all branches and commits, and for an administrator those of all
+  /// actors.
+  Result<std::vector<Listed>> list() const;
 
   /// Fails unless add() can take this name.
   Status check_new(const std::string& name) const;
   /// Completes the projection with its times and its scope.
   Status add(Projection projection);
-  Status drop(const std::string& name);
+  Status drop(const Catalog::Key& key);
   /// `change` runs again when the statement ends, on a copy of the projection as it is then.
   Status edit(const Projection& projection, std::function<Status(Projection&)> change);
 
@@ -42,15 +51,22 @@ class Session {
   /// The node with this id. If several have it, the one in a projection that the statement has
   /// used.
   Result<Element> node(const Datum& id);
+  /// A virtual edge. Equal arguments give the same one, so that many paths take little memory.
+  Result<Element> path_edge(Element source, Element target, double cost);
 
  private:
-  Catalog::Entries visible() const;
+  /// Call it when the memory of the growth is already held.
+  Status make_room(std::uint64_t growth_bytes) const;
   Status stage(Catalog::Edit edit, bool is_drop);
   Error out_of_memory() const;
 
   runtime::Context& context_;
   Scope scope_;
   std::map<const NodeSet*, NodeIds> ids_;
+  std::map<std::tuple<Element, Element, double>, Element> path_edges_;
 };
+
+/// `not_found`.
+Error no_projection(const std::string& name, const std::string& database);
 
 }  // namespace braid::gds

@@ -14,13 +14,14 @@ namespace {
 
 /// Reads one aggregation for all properties, or a map of them. Without one, a property keeps that
 /// of its projection. Prepares the values for theirs.
-Result<ParallelEdges> read_parallel_edges(Config& config, EdgeSet& set) {
+Result<ParallelEdges> read_parallel_edges(Config& config, EdgeSet& set, datum::Budget& budget) {
   const Datum given = config.take("aggregation");
   const bool is_map = given.is(Type::map);
   const auto usual = is_map ? std::nullopt : read_aggregation(config);
   Config by_property(is_map ? given : Datum(), "the aggregation of the edges' properties");
   ParallelEdges out{usual ? usual != Aggregation::none : set.parallel.are_combined};
   for (auto& [name, values] : set.properties) {
+    BRAID_TRY(budget.poll());
     auto how = read_aggregation(by_property, name);
     if (!how) how = usual;
     for (double& value : values) {
@@ -55,7 +56,8 @@ Status copy_as_undirected(const Call& call) {
   BRAID_TRY(call.routine.memory.grow(found->second->bytes()));
   EdgeSet copy = *found->second;
   copy.is_undirected = true;
-  BRAID_ASSIGN(const ParallelEdges parallel, read_parallel_edges(config, copy));
+  BRAID_ASSIGN(const ParallelEdges parallel,
+               read_parallel_edges(config, copy, call.routine.budget));
   BRAID_TRY(check_aggregations(new_type, parallel));
   BRAID_ASSIGN(const auto added, finish_edges(std::move(copy), parallel, call.routine.budget));
   BRAID_TRY(call.session.edit(*projection, [added, new_type](Projection& changed) -> Status {

@@ -86,7 +86,7 @@ Expression ranked_list(FusionArm arm, const Expression& window) {
 
 Expression search_of(Expression::Kind kind, Expression field, std::vector<Expression> arguments) {
   field.kind = kind;
-  arguments.resize(3);
+  arguments.resize(std::max<std::size_t>(arguments.size(), 3));
   for (Expression& argument : arguments) field.operands.push_back(std::move(argument));
   return field;
 }

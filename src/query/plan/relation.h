@@ -21,6 +21,7 @@
 #include "base/value/type.h"
 #include "braid/ids.h"
 #include "braid/procedure.h"
+#include "braid/warning.h"
 #include "query/plan/expression.h"
 #include "query/plan/procedure_signature.h"
 
@@ -457,8 +458,8 @@ struct Statement {
   Effect effect = Effect::none;
   /// If set, finds what is probably a mistake, given the values of the parameters by name.
   /// Positions do not count the first `added_lines` of the text.
-  std::function<std::vector<std::string>(const std::map<std::string, Value, std::less<>>&,
-                                         std::uint32_t added_lines)>
+  std::function<std::vector<Warning>(const std::map<std::string, Value, std::less<>>&,
+                                     std::uint32_t added_lines)>
       warnings = {};
 
   Slot add_slot(std::string name = {}) {

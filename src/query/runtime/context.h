@@ -12,6 +12,7 @@
 #include <span>
 #include <vector>
 
+#include "braid/warning.h"
 #include "query/runtime/eval/evaluator.h"
 #include "query/runtime/graph/graph_writer.h"
 #include "query/runtime/side_effects.h"
@@ -22,6 +23,8 @@ class JoinTable;
 class ProcedureCursor;
 class Searcher;
 struct Context;
+
+class TextEmbedder;
 
 struct Request {
   const env::Clock& clock;
@@ -37,10 +40,10 @@ struct Request {
   std::optional<Ulid> first_id = {};
   bool wants_profile = false;
   bool is_search_exact = false;
-  /// Turns the text of a vector search into a vector. An empty model means the default one.
-  std::function<Result<std::vector<float>>(std::string_view text, std::string_view model,
-                                           std::size_t dimensions)>
-      embed = {};
+  /// QueryOptions::partial_search.
+  bool is_search_partial = false;
+  /// Null if no embedding endpoint is configured.
+  std::shared_ptr<TextEmbedder> embedder = {};
   /// Null: the statement runs on the calling thread alone.
   env::Workers* workers = nullptr;
   /// Of its spill files at any time. 0: it does not spill.
@@ -158,7 +161,7 @@ struct Context {
   std::atomic<bool> has_deferred_error{false};
   std::map<const algebra::Operator*, Measured> measured;
   /// QueryResult::warnings. Only the root has any.
-  std::vector<std::string> warnings;
+  std::vector<Warning> warnings;
   /// The rows that all operators have returned, and an allowance for each batch.
   std::uint64_t work = 0;
   std::map<const algebra::Operator*, std::shared_ptr<const JoinTable>> join_tables;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/env/crew.h"
+#include "braid/warning.h"
 #include "query/plan/printer.h"
 #include "query/runtime/pipeline.h"
 
@@ -39,7 +40,7 @@ class Execution {
 
   /// The plan with the rows that each operator has returned. Requires: Request::wants_profile.
   std::vector<algebra::PlanStep> profile();
-  const std::vector<std::string>& warnings() const { return context_.warnings; }
+  const std::vector<Warning>& warnings() const { return context_.warnings; }
   const Counters& counters() { return context_.counters(); }
   StatementCounts counts() const {
     return context_.writer ? context_.writer->counts() : StatementCounts();

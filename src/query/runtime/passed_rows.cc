@@ -5,12 +5,14 @@
 #include <utility>
 
 #include "base/util/coding.h"
+#include "query/runtime/graph/virtual_edges.h"
 #include "storage/table/change_set.h"
 
 namespace braid::runtime {
 namespace {
 
 Status put_passed_element(Element element, GraphView& graph, base::ByteWriter& out) {
+  if (is_virtual(graph, element)) return virtual_edge_error("passed to another transaction");
   const TableReader& table = graph.table_of(element);
   out.varint(table.type().id.value);
   out.bytes(graph.id(element).text());

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/warnings.h"
 #include "engine/statements/result_types.h"
 #include "engine/statements/script.h"
 #include "formats/json/json.h"
@@ -18,8 +19,10 @@
 namespace braid::bolt {
 namespace {
 
-constexpr const char* kReplayWarning =
-    "the idempotency key is already committed, so the write was not run again";
+Warning replay_warning() {
+  return base::note("replayed",
+                    "the idempotency key is already committed, so the write was not run again");
+}
 
 }  // namespace
 
@@ -69,7 +72,7 @@ Status OpenResult::start_read(const Parameters& parameters) {
   snapshot_ = snapshot;
   if (!statement_->is_explained) request_.allow_restarts();
   BRAID_TRY(open_rows(parameters));
-  if (settings_.wants_warnings)
+  if (settings_.filter.is_on)
     warnings_ = engine::read_warnings(snapshot, statement_->text, parameters, Language::kCypher,
                                       statement_->added_lines());
   if (!settings_.database.is_system) bookmark_ = snapshot.commit();
@@ -107,10 +110,10 @@ Status OpenResult::start_write(const Parameters& parameters) {
   if (!bookmark_) {
     if (const auto head = graph.read(settings_.write.branch)) bookmark_ = head->commit();
   }
-  if (settings_.wants_warnings)
+  if (settings_.filter.is_on)
     warnings_ = engine::write_warnings(graph, statement_->text, parameters, settings_.write,
                                        engine::wrote(done->receipt), statement_->added_lines());
-  if (done->receipt.replayed) warnings_.emplace_back(kReplayWarning);
+  if (done->receipt.replayed) warnings_.push_back(replay_warning());
   // The report of a commit is counted, but never refused.
   std::ignore = request_.hold(engine::memory_of_rows(done->returned.rows));
   rows_ = engine::rows_of(std::move(done->returned));
@@ -131,7 +134,7 @@ Status OpenResult::start_in(engine::ClientTransaction& transaction, const Parame
   } else {
     BRAID_ASSIGN(rows_, transaction.run(graph, statement_->text, Language::kCypher, parameters));
   }
-  if (!settings_.wants_warnings) return Unit{};
+  if (!settings_.filter.is_on) return Unit{};
   if (transaction.has_writes()) {
     warnings_ = engine::write_warnings(graph, statement_->text, parameters, settings_.write,
                                        engine::Wrote::kStaged, statement_->added_lines());
@@ -139,7 +142,7 @@ Status OpenResult::start_in(engine::ClientTransaction& transaction, const Parame
     warnings_ = engine::read_warnings(*snapshot, statement_->text, parameters, Language::kCypher,
                                       statement_->added_lines());
   }
-  if (statement_->writes && transaction.is_replay()) warnings_.emplace_back(kReplayWarning);
+  if (statement_->writes && transaction.is_replay()) warnings_.push_back(replay_warning());
   return Unit{};
 }
 
@@ -224,9 +227,7 @@ Value::Object OpenResult::summary(packstream::ProtocolVersion version) {
   if (statement_->is_explained || !result.plan.empty())
     json::set(out, statement_->is_explained ? "plan" : "profile", plan_tree(result.plan));
   warnings_.insert(warnings_.end(), result.warnings.begin(), result.warnings.end());
-  if (statement_->writes)
-    warnings_.insert(warnings_.end(), settings_.warnings.begin(), settings_.warnings.end());
-  if (!settings_.wants_warnings) warnings_.clear();
+  std::erase_if(warnings_, [&](const Warning& each) { return !settings_.filter.allows(each); });
   // Without this warning, the result would look empty.
   if (result.rows_unavailable && warnings_.empty()) warnings_.push_back(result.warnings.back());
   Completion completion = has_had_rows_ ? Completion::kWithRows : Completion::kWithoutRows;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "braid/warning.h"
 #include "engine/statements/session/client_transaction.h"
 #include "server/bolt/channel.h"
 #include "server/bolt/request.h"
@@ -75,7 +76,7 @@ class OpenResult {
   bool has_had_rows_ = false;
   bool has_paused_ = false;
   bool has_committed_ = false;
-  std::vector<std::string> warnings_;
+  std::vector<Warning> warnings_;
   std::optional<CommitId> bookmark_;
   std::int64_t started_ms_ = 0;
 };

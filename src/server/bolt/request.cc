@@ -72,6 +72,7 @@ Request::~Request() {
 Status Request::open(const api::Route& route, Settings& settings) {
   Database& database = settings.database;
   BRAID_TRY(identify_for(database.is_system ? bolt::routes().system : route));
+  BRAID_TRY(service_.pipeline.check_peer(origin.head()));
   if (settings.timeout_ms != 0) deadline_ms_ = settings.began_ms + settings.timeout_ms;
   if (database.is_system) {
     BRAID_TRY(check_has_rights(service_, identity()));

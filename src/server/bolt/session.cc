@@ -198,7 +198,7 @@ Reply Session::perform(Message& message, Inbox& inbox) {
 
 Reply Session::hello(const Value::Object& extra) {
   const ProtocolVersion version = dialect_.version;
-  wants_warnings_ = allows_warnings(extra, true);
+  filter_ = filter_.with(extra);
   state_ = State::kLogon;
   if (version < kLogonVersion) BRAID_TRY(log_on(extra));
   Value::Object hints;
@@ -230,6 +230,7 @@ Status Session::log_on(const Value::Object& credentials) {
   if (has_token) head_.headers = {{"authorization", "Bearer " + token}};
   Request request(service_, head_, {});
   Status known = request.identify_for(routes().logon);
+  if (known) known = service_.pipeline.check_peer(head_);
   who_ = request.identity();
   // Many applications have no setting for the user, and always send neo4j.
   const bool is_other_user = who_.proof != identity::Identity::Proof::kNone && !has_bearer_token_ &&
@@ -250,7 +251,7 @@ Status Session::check_large_message() const {
 }
 
 Status Session::open_transaction(const Value::Object& extra) {
-  BRAID_ASSIGN(Settings settings, Settings::parse(extra, wants_warnings_));
+  BRAID_ASSIGN(Settings settings, Settings::parse(extra, filter_));
   transaction_.emplace(service_, head_, channel_, dialect_, std::move(settings));
   return Unit{};
 }
@@ -268,7 +269,7 @@ Reply Session::run(Value::List& fields, Inbox& inbox) {
 }
 
 Reply Session::route(const Value::List& fields) {
-  BRAID_ASSIGN(Settings settings, Settings::parse(map_in(fields[2]), false));
+  BRAID_ASSIGN(Settings settings, Settings::parse(map_in(fields[2]), filter_));
   Request request(service_, head_, channel_.cancellation());
   const Status opened = request.open(routes().route, settings);
   const Reply table = opened ? routing_table(service_, request, settings.database,

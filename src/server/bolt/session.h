@@ -63,7 +63,7 @@ class Session {
   /// At the logon. Each request verifies the credentials again.
   identity::Identity who_;
   bool has_bearer_token_ = false;
-  bool wants_warnings_ = true;
+  WarningFilter filter_;
   std::optional<Transaction> transaction_;
   std::optional<Error> abort_cause_;
 };

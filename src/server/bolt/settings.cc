@@ -11,6 +11,7 @@
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 #include "server/bolt/failure.h"
+#include "server/bolt/summary.h"
 #include "server/http/served_connection.h"
 #include "server/pipeline/header_checks.h"
 
@@ -45,23 +46,23 @@ Result<WriteOptions> parse_metadata(const Value::Object& metadata) {
   return server::parse_write_headers(headers);
 }
 
-std::vector<std::string> misspelt_names(const Value::Object& metadata) {
+/// Such a name would leave a write without its key or its condition.
+Status refuse_misspelt_names(const Value::Object& metadata) {
   const auto letters = [](std::string_view name) {
     std::string text = base::lower_case(name);
     std::erase_if(text, [](char letter) { return letter == '_' || letter == '-'; });
     return text;
   };
-  std::vector<std::string> warnings;
   for (const MetadataName& known : kMetadataNames) {
     const auto found = std::ranges::find(metadata.names, letters(known.name), letters);
     if (found == metadata.names.end() || json::find(metadata, known.name) != nullptr ||
         *found == known.name)
       continue;
-    warnings.push_back(
-        fmt::format("`{}` in the transaction's metadata has no effect; did you mean `{}`?", *found,
-                    known.name));
+    return Error(ErrorCode::bad_request,
+                 fmt::format("`{}` in the transaction's metadata would have no effect", *found))
+        .with("remedy", fmt::format("write `{}`, or choose a name that differs more", known.name));
   }
-  return warnings;
+  return Unit{};
 }
 
 /// The members that fit the memory that a transaction may use for them.
@@ -120,7 +121,7 @@ Result<Database> Database::parse(const std::string& name) {
       .with("remedy", "use GRAPH, GRAPH/BRANCH, GRAPH@COMMIT or GRAPH@TIME");
 }
 
-Result<Settings> Settings::parse(const Value::Object& extra, bool wants_warnings) {
+Result<Settings> Settings::parse(const Value::Object& extra, const WarningFilter& filter) {
   for (const char* const name : {"db", "mode", "imp_user"})
     BRAID_TRY(check_type<std::string>(extra, name));
   BRAID_TRY(check_type<Value::List>(extra, "bookmarks"));
@@ -135,7 +136,7 @@ Result<Settings> Settings::parse(const Value::Object& extra, bool wants_warnings
   if (!mode.empty() && mode != "r" && mode != "w") return invalid_request("`mode` must be r or w");
   Settings settings{.is_read_only = mode == "r",
                     .timeout_ms = json::member<std::int64_t>(extra, "tx_timeout"),
-                    .wants_warnings = allows_warnings(extra, wants_warnings)};
+                    .filter = filter.with(extra)};
   if (settings.timeout_ms < 0) return invalid_request("`tx_timeout` cannot be negative");
   settings.timeout_ms = std::min<std::int64_t>(settings.timeout_ms, UINT32_MAX);
   if (settings.timeout_ms != 0) settings.began_ms = net::steady_ms();
@@ -145,7 +146,7 @@ Result<Settings> Settings::parse(const Value::Object& extra, bool wants_warnings
   if (!metadata.names.empty() && settings.check_writable()) {
     BRAID_ASSIGN(WriteOptions write, parse_metadata(metadata));
     settings.write = {std::move(write)};
-    settings.warnings = misspelt_names(metadata);
+    settings.metadata_names = refuse_misspelt_names(metadata);
   }
   settings.write.branch = settings.database.at.branch;
   settings.write.language = Language::kCypher;
@@ -158,19 +159,24 @@ Status Settings::check_writable() const {
   if (database.is_past)
     problem = "a past commit is read-only; write to the database GRAPH or GRAPH/BRANCH";
   if (database.is_system) problem = "the database system is read-only; choose a graph";
-  return problem == nullptr ? Status(Unit{})
+  return problem == nullptr ? metadata_names
                             : because("AccessMode", ErrorCode::bad_request, problem);
 }
 
-bool allows_warnings(const Value::Object& extra, bool by_default) {
+WarningFilter WarningFilter::with(const Value::Object& extra) const {
+  WarningFilter filter = *this;
   for (const char* const name :
        {"notifications_disabled_categories", "notifications_disabled_classifications"}) {
-    for (const Value& category : json::member<Value::List>(extra, name)) {
-      if (category == Value("GENERIC")) return false;
-    }
+    const Value* const given = json::find(extra, name);
+    if (given != nullptr && given->is<Value::List>()) filter.disabled = *given->as<Value::List>();
   }
   const auto& severity = json::member<std::string>(extra, "notifications_minimum_severity");
-  return severity.empty() ? by_default : severity != "OFF";
+  if (!severity.empty()) filter.is_on = severity != "OFF";
+  return filter;
+}
+
+bool WarningFilter::allows(const Warning& warning) const {
+  return is_on && std::ranges::count(disabled, Value(std::string(category_of(warning)))) == 0;
 }
 
 }  // namespace braid::bolt

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "braid/graph_types.h"
+#include "braid/warning.h"
 
 namespace braid::bolt {
 
@@ -29,9 +30,20 @@ struct Database {
   bool is_system = false;
 };
 
+/// The warnings that a client wants.
+struct WarningFilter {
+  /// Returns this filter with the changes that a HELLO, BEGIN or RUN asks for.
+  WarningFilter with(const Value::Object& extra) const;
+  bool allows(const Warning& warning) const;
+
+  bool is_on = true;
+  /// The client has turned these categories off.
+  Value::List disabled = {};
+};
+
 struct Settings {
-  /// `wants_warnings` is the setting of the connection.
-  static Result<Settings> parse(const Value::Object& extra, bool wants_warnings);
+  /// `filter` is the setting of the connection.
+  static Result<Settings> parse(const Value::Object& extra, const WarningFilter& filter);
   /// Fails unless a statement may write.
   Status check_writable() const;
 
@@ -44,12 +56,9 @@ struct Settings {
   /// 0: none.
   std::int64_t timeout_ms = 0;
   std::int64_t began_ms = 0;
-  bool wants_warnings = true;
-  /// For each statement that writes.
-  std::vector<std::string> warnings = {};
+  WarningFilter filter = {};
+  /// A statement that writes fails with this status.
+  Status metadata_names = Unit{};
 };
-
-/// Applies the notification filters in the fields of HELLO, BEGIN or RUN.
-bool allows_warnings(const Value::Object& extra, bool by_default);
 
 }  // namespace braid::bolt

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/ascii.h"
+#include "base/util/warnings.h"
 #include "engine/api/errors.h"
 #include "formats/json/json.h"
 #include "query/plan/printer.h"
@@ -64,23 +65,36 @@ Value::Object gql_status(const char* code, std::string description) {
   return status;
 }
 
-Value::Object notification(const std::string& text, bool has_statuses) {
+Value::Object notification(const Warning& warning, bool has_statuses) {
+  const std::string text = api::valid_utf8(warning);
+  const std::string category(category_of(warning));
+  const auto* const row = base::find_warning(warning.code());
+  const std::string_view name = row == nullptr ? "" : row->neo4j.name;
   Value::Object out = has_statuses ? gql_status("01000", "warn: " + text) : Value::Object();
   json::set(out, has_statuses ? "neo4j_code" : "code",
-            "Braid.ClientNotification.Statement.Warning");
-  json::set(out, "title", "The statement has a warning.");
+            name.empty() ? "Braid.ClientNotification.Statement.Warning"
+                         : fmt::format("Neo.ClientNotification.{}", name));
+  json::set(out, "title", std::string(row == nullptr ? "" : row->summary));
   json::set(out, "description", text);
   if (has_statuses) {
     json::set(out, "diagnostic_record",
-              json::object({{"_severity", "WARNING"}, {"_classification", "GENERIC"}}));
+              json::object({{"_severity", "WARNING"},
+                            {"_classification", category},
+                            {"code", std::string(warning.code())},
+                            {"class", std::string(name_of(warning.warning_class()))}}));
   } else {
     json::set(out, "severity", "WARNING");
-    json::set(out, "category", "GENERIC");
+    json::set(out, "category", category);
   }
   return out;
 }
 
 }  // namespace
+
+std::string_view category_of(const Warning& warning) {
+  const auto* const row = base::find_warning(warning.code());
+  return (row == nullptr ? base::warning_codes::Neo4j() : row->neo4j).category;
+}
 
 void add_counts(Value::Object& summary, const StatementCounts& counts) {
   if (counts == StatementCounts{}) return;
@@ -112,14 +126,13 @@ Value plan_tree(std::span<const algebra::PlanStep> steps) {
 }
 
 void add_statuses(Value::Object& summary, packstream::ProtocolVersion version,
-                  Completion completion, std::span<const std::string> warnings) {
+                  Completion completion, std::span<const Warning> warnings) {
   const bool has_statuses = version >= packstream::ProtocolVersion{5, 6};
   Value::List list;
   // In the order of precedence that GQL gives them.
   if (has_statuses && completion == Completion::kWithoutRows)
     list.emplace_back(gql_status("02000", "note: no data"));
-  for (const std::string& warning : warnings)
-    list.emplace_back(notification(api::valid_utf8(warning), has_statuses));
+  for (const Warning& warning : warnings) list.emplace_back(notification(warning, has_statuses));
   if (has_statuses && completion == Completion::kWithRows)
     list.emplace_back(gql_status("00000", "note: successful completion"));
   if (has_statuses && completion == Completion::kWithoutColumns)

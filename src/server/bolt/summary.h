@@ -7,6 +7,7 @@
 #include <string>
 
 #include "braid/graph_types.h"
+#include "braid/warning.h"
 #include "server/packstream/packstream.h"
 
 namespace braid::bolt {
@@ -17,8 +18,11 @@ void add_counts(Value::Object& summary, const StatementCounts& counts);
 Value plan_tree(std::span<const QueryResult::PlanStep> steps);
 
 enum class Completion : std::uint8_t { kWithRows, kWithoutRows, kWithoutColumns };
+/// Returns Neo4j's category of the warning, such as UNRECOGNIZED.
+std::string_view category_of(const Warning& warning);
+
 /// Adds `statuses`, or before version 5.6, `notifications`.
 void add_statuses(Value::Object& summary, packstream::ProtocolVersion version,
-                  Completion completion, std::span<const std::string> warnings);
+                  Completion completion, std::span<const Warning> warnings);
 
 }  // namespace braid::bolt

@@ -13,6 +13,7 @@
 #include "braid/graph.h"
 #include "server/cluster/stored_query.h"
 #include "server/policy/policy.h"
+#include "server/policy/slips.h"
 
 namespace braid::cluster {
 
@@ -44,6 +45,7 @@ struct ServedGraph {
   /// The server's policy, if `policy` is that of a session. Its row rules, too, must fit the
   /// schema.
   std::shared_ptr<const policy::Policy> replaced_policy = {};
+  std::shared_ptr<policy::RowRuleCheck> row_rule_check = std::make_shared<policy::RowRuleCheck>();
 };
 
 struct ClusterOptions {

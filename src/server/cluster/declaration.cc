@@ -12,6 +12,7 @@
 #include "server/cluster/stored_query.h"
 #include "server/config/document.h"
 #include "server/policy/binding.h"
+#include "server/policy/slips.h"
 #include "storage/schema/catalog.h"
 #include "storage/search/embedding/client.h"
 
@@ -121,6 +122,17 @@ Status bind_policy(SourceFiles& files, const Node& node, DeclaredTenant& tenant)
   return Unit{};
 }
 
+/// By path, each policy file with the names of its graphs.
+auto uses_of_policies(const DeclaredTenant& tenant) {
+  std::map<std::string, std::pair<SourceFile, std::vector<std::string>>> uses;
+  uses[tenant.config.policy.path].first = tenant.config.policy;
+  for (const auto& [name, graph] : tenant.graphs) {
+    uses[graph.policy.path].first = graph.policy;
+    uses[graph.policy.path].second.push_back(name);
+  }
+  return uses;
+}
+
 Result<DeclaredTenant> read_tenant(SourceFiles& files, const Node& node, const std::string& owner) {
   DeclaredTenant tenant;
   Providers providers;
@@ -140,8 +152,11 @@ Result<DeclaredTenant> read_tenant(SourceFiles& files, const Node& node, const s
   }
   BRAID_ASSIGN(const auto policies, node["policies"].members());
   for (const auto& policy : policies) BRAID_TRY(bind_policy(files, policy.second, tenant));
-  BRAID_TRY(compile_policy(tenant.config.policy, owner));
   for (const auto& [name, graph] : tenant.graphs) BRAID_TRY(validate(graph, owner, name));
+  for (const auto& [path, use] : uses_of_policies(tenant)) {
+    BRAID_ASSIGN(const auto rules, compile_policy(use.first, owner));
+    if (rules != nullptr) BRAID_TRY(policy::check_graph_names(*rules, use.second));
+  }
   return tenant;
 }
 
@@ -228,13 +243,7 @@ Result<std::shared_ptr<const policy::Policy>> compile_policy(const SourceFile& f
 std::vector<std::string> policy_warnings(const Declaration& declaration) {
   std::vector<std::string> all;
   for (const auto& [tenant, declared] : declaration) {
-    std::map<std::string, std::pair<SourceFile, std::vector<std::string>>> uses;
-    uses[declared.config.policy.path].first = declared.config.policy;
-    for (const auto& [name, graph] : declared.graphs) {
-      uses[graph.policy.path].first = graph.policy;
-      uses[graph.policy.path].second.push_back(name);
-    }
-    for (const auto& [path, use] : uses) {
+    for (const auto& [path, use] : uses_of_policies(declared)) {
       const auto rules = compile_policy(use.first, tenant);
       if (!rules || *rules == nullptr) continue;
       for (const auto& found :

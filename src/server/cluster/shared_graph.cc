@@ -126,7 +126,7 @@ env::NextStep SharedGraph::step() {
   const Status polled = poll();
   if (polled && bolt_servers_) std::ignore = bolt_servers_->announce();  // each poll tries again
   polled_ms_ = net::steady_ms();
-  for (const std::string& warning : store::take_warnings()) {
+  for (const Warning& warning : store::take_warnings()) {
     if (options_.on_event) options_.on_event("warning", "storage_warning", warning);
   }
   // Other failures do not pass by themselves, such as that of a reader behind a truncated log.

@@ -35,7 +35,7 @@ Status WatchedPolicy::open(std::string path) {
   return refresh(true) ? get()->validity() : Status(Unit{});
 }
 
-bool WatchedPolicy::refresh(bool is_forced) {
+bool WatchedPolicy::refresh(bool is_forced, const FindSlip& find_slip) {
   if (path_.empty()) return false;
   Result<SourceFile> read = SourceFiles::on_disk().read(path_);
   if (!is_forced) {
@@ -43,16 +43,17 @@ bool WatchedPolicy::refresh(bool is_forced) {
     read = settled(path_, std::move(read));
     if (is_same_reading(read, source_)) return false;
   }
-  take(std::move(read));
+  take(std::move(read), find_slip);
   return true;
 }
 
-void WatchedPolicy::take(Result<SourceFile> read) {
+void WatchedPolicy::take(Result<SourceFile> read, const FindSlip& find_slip) {
   source_ = std::move(read);
   using Parsed = Result<std::shared_ptr<const policy::Policy>>;
   const Parsed parsed =
       source_ ? policy::Policy::parse(source_->text, path_) : Parsed(source_.error());
   auto next = parsed ? *parsed : policy::Policy::invalid(parsed.error());
+  if (find_slip) next->set_slip(find_slip(*next));
   const env::Lock lock(mutex_);
   current_.swap(next);
   by_graph_.clear();

@@ -4,6 +4,7 @@
 // Layer: cluster. Threads: any; open() and refresh() on one thread.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -17,11 +18,13 @@ namespace braid::cluster {
 
 class WatchedPolicy {
  public:
+  using FindSlip = std::function<Status(const policy::Policy&)>;
+
   /// Reads the file, unless `path` is empty. Errors: those of reading and of Policy::parse().
   Status open(std::string path);
   /// Takes a changed file once it has stopped changing. `is_forced` takes it at once, changed or
-  /// not. True if it was taken.
-  bool refresh(bool is_forced) BRAID_EXCLUDES(mutex_);
+  /// not. True if it was taken. `find_slip` examines the new policy before any request can use it.
+  bool refresh(bool is_forced, const FindSlip& find_slip = {}) BRAID_EXCLUDES(mutex_);
   /// The file as it was last read, or why that failed. Only on the thread of refresh().
   const Result<SourceFile>& source() const { return source_; }
 
@@ -33,7 +36,7 @@ class WatchedPolicy {
       BRAID_EXCLUDES(mutex_);
 
  private:
-  void take(Result<SourceFile> read) BRAID_EXCLUDES(mutex_);
+  void take(Result<SourceFile> read, const FindSlip& find_slip) BRAID_EXCLUDES(mutex_);
 
   std::string path_;
   Result<SourceFile> source_ = SourceFile();

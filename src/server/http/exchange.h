@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/env/peer_user.h"
 #include "braid/query_types.h"
 #include "braid/result.h"
 
@@ -39,6 +40,8 @@ struct RequestHead {
   /// The path of the Unix socket on which the request arrived; empty for TCP.
   std::string socket_path = {};
   std::string peer = {};
+  /// Set for TCP, if HttpOptions asks for it.
+  std::optional<env::PeerUser> peer_user = {};
   /// When its first byte arrived, on the steady clock; 0 if that is unknown.
   std::int64_t began_ns = 0;
 };

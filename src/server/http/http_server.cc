@@ -183,12 +183,13 @@ class EpollServer final : public HttpServer {
       Descriptor socket(::accept4(listener.socket.get(), peer.data(), &peer.size, SOCK_CLOEXEC));
       if (!socket.is_open()) return;
       if (is_tcp && clients_.size() >= options_.connections_max && !evict()) continue;
-      Transport transport(std::move(socket), listener.tls);
       RequestHead origin{.method = {},
                          .target = {},
                          .is_tls = listener.tls != nullptr,
                          .socket_path = listener.path,
                          .peer = is_tcp ? peer.to_string() : "local"};
+      if (is_tcp && options_.asks_for_peer_user) origin.peer_user = env::peer_user_of(socket.get());
+      Transport transport(std::move(socket), listener.tls);
       auto connection =
           listener.protocol
               ? listener.protocol(std::move(transport), std::move(origin))

@@ -20,6 +20,7 @@ struct HttpOptions {
   /// For the headers of a request, and for a TCP client that sends or reads too slowly.
   std::uint32_t client_timeout_ms = 10'000;
   std::uint32_t idle_timeout_ms = 300'000;
+  bool asks_for_peer_user = false;
   /// Called on many threads at once.
   std::function<void(Exchange&)> handle = {};
   /// Answers a request whose head is invalid or late.

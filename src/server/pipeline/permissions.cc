@@ -31,7 +31,12 @@ Status Permissions::check_policy(const ActionRequest& request) {
     if (const auto of_server = cluster_.server_policy(who.tenant))
       return of_server->check(who, "", request);
   } else if (rules) {
-    return rules->check(who, graph->name, request);
+    BRAID_TRY(rules->check(who, graph->name, request));
+    // The rows that show a rule to be misspelt may have come with the last commit.
+    const Status sound = graph->row_rule_check->run(*rules, graph->name, graph->graph);
+    if (sound || rules->rows(who, graph->name) == nullptr) return Unit{};
+    return sound.error().code() == ErrorCode::bad_request ? policy::policy_unavailable()
+                                                          : sound.error();
   }
   return check_without_policy(request.action);
 }

@@ -22,6 +22,12 @@ Routes complete_routes(Routes table, Pipeline* pipeline) {
   return all;
 }
 
+bool is_probe_request(const net::RequestHead& head) {
+  const std::string_view path = std::string_view(head.target).substr(0, head.target.find('?'));
+  return (head.method == "GET" || head.method == "HEAD") &&
+         (path == "/healthz" || path == "/readyz");
+}
+
 std::string socket_path_of(const std::string& graph_path) {
   return env::join(graph_path, "server.sock");
 }
@@ -44,7 +50,22 @@ std::unique_ptr<RouteCall> Pipeline::call_for(net::Exchange& exchange) {
 
 void Pipeline::handle(net::Exchange& exchange) {
   const auto call = call_for(exchange);
-  call->conclude(call->run_http());
+  const net::RequestHead& head = exchange.head();
+  const Status admitted = is_probe_request(head) ? Unit{} : check_peer(head);
+  call->conclude(admitted ? call->run_http() : admitted);
+}
+
+Status Pipeline::check_peer(const net::RequestHead& head) const {
+  const env::PeerUser user = head.peer_user.value_or(env::PeerUser::kOwn);
+  if (user == env::PeerUser::kOwn || cluster_.has_policies()) return Unit{};
+  const std::string cause = user == env::PeerUser::kOther
+                                ? "this connection comes from another user"
+                                : "the system does not tell whose this connection is";
+  return Error(ErrorCode::denied,
+               "a server without identities admits only the user who runs it, and " + cause)
+      .with("remedy",
+            "run `braid serve` with --identities FILE and --policy FILE, or with --anonymous to "
+            "admit every user of this machine");
 }
 
 void Pipeline::refuse(net::Exchange& exchange, const Error& error) {

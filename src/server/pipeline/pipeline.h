@@ -54,6 +54,8 @@ class Pipeline {
   void handle(net::Exchange& exchange);
   /// Answers a request that could not be parsed.
   void refuse(net::Exchange& exchange, const Error& error);
+  /// `denied` if the client must be the server's own user, and is not known to be.
+  Status check_peer(const net::RequestHead& head) const;
   /// Runs a route for an identity that the caller has verified. Proof::kLocal is exempt from
   /// policies and limits. `outer` is the request on whose behalf this one is made, if any.
   InnerResponse dispatch(const identity::Identity& who, InnerRequest request,
@@ -101,6 +103,9 @@ Routes complete_routes(Routes table, Pipeline* pipeline = nullptr);
 
 /// The local socket of a graph directory.
 std::string socket_path_of(const std::string& graph_path);
+
+/// Whether it asks for /healthz or /readyz, which answer anyone.
+bool is_probe_request(const net::RequestHead& head);
 
 /// The body of /healthz.
 Value::Object health_body();

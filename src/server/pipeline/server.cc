@@ -205,6 +205,8 @@ class RunningServer {
     net::HttpOptions http_options{
         .connections_max = options_.connections_max,
         .client_timeout_ms = options_.client_timeout_ms,
+        .asks_for_peer_user =
+            !options_.admits_any_user && !has_identities_ && options_.cluster.policy_file.empty(),
         .handle = [this](net::Exchange& exchange) { gate_.handle(exchange); },
         .refuse = [this](net::Exchange& exchange,
                          const Error& why) { gate_.refuse(exchange, why); }};
@@ -256,14 +258,14 @@ class RunningServer {
     if (options_.retention.interval_ms > 0) settings.retention = &retention;
     PolicyWatch policies(graphs, settings.authenticator, events_);
     settings.policies = &policies;
-    policies.start();
+    Status status = policies.start();
     Pipeline pipeline(graphs, std::move(routes), settings);
     const auto reloader = env::real_env().workers.start("reload", [&] {
       reload_files(options_, *http_, pipeline, events_);
       return env::NextStep::when_woken();
     });
 
-    Status status = is_listening_ ? Unit{} : http_->listen(address_, tls_);
+    if (status && !is_listening_) status = http_->listen(address_, tls_);
     if (status) status = bolt_.open(options_.bolt, pipeline, events_);
     events_.flush();
     if (status) {
@@ -306,11 +308,10 @@ Status serve(ServerOptions options, Routes routes,
   BRAID_ASSIGN(const net::Address address, net::Address::resolve(options.listen));
   BRAID_ASSIGN(const auto authenticator,
                identity::Authenticator::open(env::real_env(), options.identities_file));
-  if (options.pipeline.authenticator == nullptr) {
-    options.pipeline.authenticator = authenticator.get();
-  }
+  const bool has_identities = authenticator != nullptr && options.pipeline.authenticator == nullptr;
+  if (has_identities) options.pipeline.authenticator = authenticator.get();
   BRAID_TRY(check_exposure(options, options.listen, address));
-  RunningServer server(options, authenticator != nullptr);
+  RunningServer server(options, has_identities);
   BRAID_TRY(server.listen(address));
   return server.run(std::move(routes), on_ready);
 }

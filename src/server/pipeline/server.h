@@ -29,6 +29,8 @@ struct ServerOptions {
   std::string key_file;
   /// Allows plain HTTP and Bolt on an address other than loopback.
   bool allows_plain_http = false;
+  /// Without identities or a policy, a TCP connection must otherwise come from the server's user.
+  bool admits_any_user = false;
   std::size_t connections_max = 10'000;
   std::uint32_t client_timeout_ms = 10'000;
   EventLog::Requests logged_requests = EventLog::Requests::kAll;

@@ -70,9 +70,13 @@ Status send_readiness(const Pipeline& pipeline, Call& call) {
   const PipelineOptions& options = pipeline.options();
   if (options.authenticator != nullptr && !options.authenticator->check_file())
     faults.emplace_back("identities_invalid");
-  if (const auto rules = call.cluster().default_policy().get(); rules && !rules->validity())
-    faults.emplace_back("policy_invalid");
-  const bool is_ready = faults.empty() && (ready > 0 || blocked == 0);
+  const auto rules = call.cluster().default_policy().get();
+  const bool is_file_invalid = rules && !rules->validity();
+  const std::size_t with_slips =
+      options.policies != nullptr ? options.policies->graphs_with_slips() : 0;
+  const bool is_ready =
+      faults.empty() && !is_file_invalid && (ready > with_slips || blocked + with_slips == 0);
+  if (is_file_invalid || with_slips > 0) faults.emplace_back("policy_invalid");
   if (options.policies != nullptr && options.policies->has_unfit_rules())
     faults.emplace_back("row_rule_unfit");
   const char* const status = blocked == 0 && faults.empty() ? "serving" : "degraded";

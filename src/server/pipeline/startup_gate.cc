@@ -2,7 +2,6 @@
 #include "server/pipeline/startup_gate.h"
 
 #include <cstdint>
-#include <string_view>
 #include <tuple>
 
 #include "base/util/http_status.h"
@@ -48,13 +47,11 @@ void StartupGate::refuse(net::Exchange& exchange, const Error& error) {
 
 bool StartupGate::answer_probe(net::Exchange& exchange) const {
   const net::RequestHead& head = exchange.head();
-  const std::string_view path = std::string_view(head.target).substr(0, head.target.find('?'));
-  if ((head.method != "GET" && head.method != "HEAD") || (path != "/healthz" && path != "/readyz"))
-    return false;
+  if (!is_probe_request(head)) return false;
   if (const Status allowed = check_host_and_origin(head.headers, options_.allowed_hosts, true);
       !allowed) {
     send_early_error(exchange, allowed.error());
-  } else if (path == "/healthz") {
+  } else if (head.target.starts_with("/healthz")) {
     send_early_reply(exchange, 200, health_body());
   } else {
     send_early_reply(exchange, 503,

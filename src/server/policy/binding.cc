@@ -12,6 +12,7 @@
 #include "engine/core/row_security/rule_fit.h"
 #include "server/policy/names.h"
 #include "server/policy/policy_file.h"
+#include "server/policy/slips.h"
 
 namespace braid::policy {
 namespace {
@@ -27,12 +28,6 @@ std::string with_remedy(const Error& error) {
   return error.message() + (remedy == nullptr ? "" : "; " + *remedy);
 }
 
-Result<engine::RowRuleNames> fit(const PolicyFile& file, const RowRule& row,
-                                 const schema::Catalog& catalog) {
-  return engine::fit_row_rule(row.rule, file.with_parameters({row.rule}, {}).parameters,
-                              catalog.schema());
-}
-
 Error at_rule(const RowRule& row, const Error& error) {
   return error.detail("condition") == nullptr ? error : row.place.error(with_remedy(error));
 }
@@ -40,24 +35,6 @@ Error at_rule(const RowRule& row, const Error& error) {
 bool has_row_rules(const PolicyFile& file, std::string_view graph) {
   return std::ranges::any_of(file.row_rules,
                              [&](const RowRule& row) { return row.applies_to(graph); });
-}
-
-std::set<std::string> qualified_names(const std::set<std::pair<std::string, std::string>>& names) {
-  std::set<std::string> out;
-  for (const auto& [tenant, name] : names) out.insert(qualified(tenant, name));
-  return out;
-}
-
-bool may_be_unlisted(const Mention& mention, const identity::KnownNames& known) {
-  if (known.has_any_actor && mention.kind != NameKind::kGroup) return true;
-  const std::string_view name = mention.name;
-  const std::size_t local = name.find('/') + 1;
-  return std::ranges::any_of(known.issuer_tenants_and_prefixes, [&](const auto& issuer) {
-    const auto& [tenant, prefix] = issuer;
-    if (mention.kind == NameKind::kTenant) return tenant.empty() || tenant == name;
-    return (tenant.empty() || name.starts_with(qualified(tenant, ""))) &&
-           (mention.kind == NameKind::kGroup || name.substr(local).starts_with(prefix));
-  });
 }
 
 Result<std::set<std::string>> names_in_rows(const Snapshot& snapshot, std::string_view query) {
@@ -75,7 +52,7 @@ Result<std::set<std::string>> names_in_rows(const Snapshot& snapshot, std::strin
 /// Why the rule would stop working; empty if it would not.
 std::string breach(const PolicyFile& file, const RowRule& row, const engine::RowRuleNames& before,
                    const schema::Catalog& after, const std::vector<SchemaChange>& changes) {
-  const auto names = fit(file, row, after);
+  const auto names = file.fit(row, after);
   if (!names) return names.error().message();
   for (const SchemaChange& change : changes) {
     if (change.kind == SchemaChange::Kind::kRename && change.type == row.rule.type &&
@@ -112,24 +89,10 @@ Warnings unmatched_graphs(const Policy& bound, const std::vector<std::string>& g
 }
 
 Warnings unmatched_identities(const Policy& bound, const identity::KnownNames& known) {
-  const PolicyFile& file = bound.file();
-  const std::set<std::string> actors = qualified_names(known.actors);
-  std::set<std::string> groups = qualified_names(known.groups);
-  for (const auto& membership : file.memberships) {
-    for (const std::string& group : membership.second) groups.insert(qualified(file.tenant, group));
-  }
   Warnings out;
-  const auto check = [&](const Mention& mention, const char* what,
-                         const std::set<std::string>& names) {
-    if (names.contains(mention.name)) return;
-    if (mention.kind != NameKind::kAttribute && may_be_unlisted(mention, known)) return;
-    out.push_back(mention.says(fmt::format("no identity has the {} \"{}\"", what, mention.name)));
-  };
-  for (const Mention& mention : file.mentions) {
-    if (mention.kind == NameKind::kActor) check(mention, "actor", actors);
-    if (mention.kind == NameKind::kGroup) check(mention, "group", groups);
-    if (mention.kind == NameKind::kTenant) check(mention, "tenant", known.tenants);
-    if (mention.kind == NameKind::kAttribute) check(mention, "attribute", known.attributes);
+  for (const Mention* const mention : bound.file().unknown_identities(known)) {
+    out.push_back(mention->says(
+        fmt::format("no identity has the {} \"{}\"", noun_of(mention->kind), mention->name)));
   }
   return out;
 }
@@ -141,7 +104,7 @@ Warnings impossible_comparisons(const Policy& bound, std::string_view graph,
   Warnings out;
   for (const RowRule& row : bound.file().row_rules) {
     if (!catalog || !row.applies_to(graph)) continue;
-    const auto used = fit(bound.file(), row, *catalog);
+    const auto used = bound.file().fit(row, *catalog);
     if (!used) continue;
     for (const std::string& text : used->warnings) out.push_back(row.place.error(text).message());
   }
@@ -162,7 +125,7 @@ Warnings row_rule_warnings(const Policy& bound, std::string_view graph, const Sn
   Warnings out;
   for (const RowRule& row : file.row_rules) {
     if (!row.applies_to(graph)) continue;
-    auto used = fit(file, row, *catalog);
+    auto used = file.fit(row, *catalog);
     if (!used) continue;
     const auto check = [&](const char* what, const std::vector<std::string>& names,
                            const Result<std::set<std::string>>& present) {
@@ -187,7 +150,7 @@ Result<std::vector<Error>> unfit_rules(const Policy& bound, std::string_view gra
   BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(schema));
   for (const RowRule& row : bound.file().row_rules) {
     if (!row.applies_to(graph)) continue;
-    if (const auto names = fit(bound.file(), row, catalog); !names)
+    if (const auto names = bound.file().fit(row, catalog); !names)
       errors.push_back(at_rule(row, names.error()));
   }
   return errors;
@@ -201,11 +164,11 @@ Status check_rules_ever_fit(const Policy& bound, std::string_view name, const Gr
   BRAID_ASSIGN(const auto others, engine::all_catalogs(graph));
   for (const RowRule& row : file.row_rules) {
     if (!row.applies_to(name)) continue;
-    const auto names = fit(file, row, on_main);
-    const auto fits = [&](const auto& other) { return fit(file, row, *other).ok(); };
+    const auto names = file.fit(row, on_main);
+    const auto fits = [&](const auto& other) { return file.fit(row, *other).ok(); };
     if (!names && std::ranges::none_of(others, fits)) return at_rule(row, names.error());
   }
-  return Unit{};
+  return RowRuleCheck().run(bound, name, graph);
 }
 
 Status check_transition(const Policy& bound, std::string_view graph,
@@ -216,7 +179,7 @@ Status check_transition(const Policy& bound, std::string_view graph,
   BRAID_ASSIGN(const schema::Catalog after, schema::make_catalog(transition.after));
   for (const RowRule& row : file.row_rules) {
     if (!row.applies_to(graph)) continue;
-    const auto earlier = fit(file, row, before);
+    const auto earlier = file.fit(row, before);
     if (!earlier) continue;
     const std::string cause = breach(file, row, *earlier, after, transition.changes);
     if (cause.empty()) continue;

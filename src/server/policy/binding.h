@@ -33,7 +33,8 @@ Warnings row_rule_warnings(const Policy& bound, std::string_view graph, const Sn
 /// One error for each row rule of the graph that does not fit this `.pg` schema.
 Result<std::vector<Error>> unfit_rules(const Policy& bound, std::string_view graph,
                                        std::string_view schema);
-/// Fails if a row rule fits no schema that the graph has had, and so is not merely outdated.
+/// Fails if a row rule fits no schema that the graph has had, and so is not merely outdated, or
+/// if it has a slip (slips.h).
 Status check_rules_ever_fit(const Policy& bound, std::string_view name, const Graph& graph);
 /// `schema_conflict` if a row rule fits the earlier schema, and would then fail, read another
 /// property, or have a further comparison that can never match.

@@ -127,6 +127,9 @@ void read_named_actions(CedarTokens tokens, CedarStatement& statement) {
 std::optional<NameKind> kind_of_field(CedarTokens field) {
   if (begins_with(field, {"resource", ".", "name"})) return NameKind::kGraph;
   if (begins_with(field, {"context", ".", "domain"})) return NameKind::kDomain;
+  for (const std::string_view name : {"branch", "target_branch", "affected_branch"}) {
+    if (begins_with(field, {"context", ".", name})) return NameKind::kBranch;
+  }
   return std::nullopt;
 }
 
@@ -166,6 +169,8 @@ void read_names(CedarTokens tokens, std::vector<CedarName>& names) {
   const bool only_grants = begins_with(tokens, {"permit"}) && !has_negation(tokens);
   for (std::size_t i = 0; i < tokens.size(); ++i) {
     const CedarToken& token = tokens[i];
+    if (token.text == "is_protected")
+      names.push_back({NameKind::kProtection, {}, false, only_grants, token.offset, token.line});
     // An empty name stands for all values.
     if (!token.is_plain_string() || token.text.size() == 2) continue;
     if (const auto kind = kind_of_literal(tokens.first(i), tokens.subspan(i + 1))) {

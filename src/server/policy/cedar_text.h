@@ -19,7 +19,10 @@ enum class NameKind : std::uint8_t {
   kGroup,
   kTenant,
   kAttribute,
-  kOwnPattern
+  kOwnPattern,
+  kBranch,
+  /// `context.is_protected`, which has no text.
+  kProtection
 };
 
 /// One `permit` or `forbid`. An empty member stands for all values.

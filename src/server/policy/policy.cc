@@ -2,6 +2,7 @@
 #include "server/policy/policy.h"
 
 #include <algorithm>
+#include <atomic>
 #include <functional>
 #include <map>
 #include <set>
@@ -9,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/mutex.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/util/similar_name.h"
@@ -17,6 +19,7 @@
 #include "server/policy/binding.h"
 #include "server/policy/decider.h"
 #include "server/policy/names.h"
+#include "server/policy/slips.h"
 #include "server/policy/translation.h"
 
 namespace braid::policy {
@@ -52,9 +55,19 @@ Question question_of(std::string_view graph, const ActionRequest& request) {
           request.target_branch.empty() ? request.branch : request.target_branch};
 }
 
+/// A policy shares it with its copies for graphs.
+struct Validity {
+  explicit Validity(Status of_file = Unit{}) : file(std::move(of_file)), is_valid(file.ok()) {}
+
+  const Status file;
+  std::atomic<bool> is_valid;
+  env::Mutex mutex;
+  Status slip BRAID_GUARDED_BY(mutex) = Unit{};
+};
+
 class CompiledPolicy final : public Policy {
  public:
-  CompiledPolicy(PolicyFile content, std::string digest, Status state = Unit{})
+  CompiledPolicy(PolicyFile content, std::string digest, std::shared_ptr<Validity> state)
       : file_(std::move(content)),
         version_(std::move(digest)),
         validity_(std::move(state)),
@@ -64,8 +77,7 @@ class CompiledPolicy final : public Policy {
 
   Status check(const Identity& who, std::string_view graph,
                const ActionRequest& request) const override {
-    if (!validity_)
-      return Error(ErrorCode::unavailable, "the server's policy is invalid; its log has the cause");
+    if (!validity_->is_valid) return policy_unavailable();
     const Question question = question_of(graph, request);
     BRAID_ASSIGN(const bool is_allowed, request.is_any_scope
                                             ? decider_.allows_any_scope(who, question)
@@ -75,7 +87,7 @@ class CompiledPolicy final : public Policy {
 
   Status check_any(const Identity& who, std::string_view graph,
                    std::span<const Action> actions) const override {
-    if (!validity_) return check(who, graph, {});
+    if (!validity_->is_valid) return policy_unavailable();
     for (const Action action : actions) {
       if (decider_.may_allow(who, name_of(action), graph)) return Unit{};
     }
@@ -110,19 +122,31 @@ class CompiledPolicy final : public Policy {
 
   Status check_schema(std::string_view graph, std::string_view schema) const override {
     BRAID_ASSIGN(const auto unfit, unfit_rules(*this, graph, schema));
-    return unfit.empty() ? Status(Unit{}) : unfit.front();
+    if (!unfit.empty()) return unfit.front();
+    if (file_.row_rules.empty()) return Unit{};
+    BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(schema));
+    return check_conditions(*this, graph, catalog);
   }
 
   const std::string& version() const override { return version_; }
   const std::string& tenant() const override { return file_.tenant; }
   std::string cedar() const override { return cedar_policies(file_); }
-  const Status& validity() const override { return validity_; }
+  Status validity() const override {
+    const env::Lock lock(validity_->mutex);
+    return validity_->file ? validity_->slip : validity_->file;
+  }
+  void set_slip(const Status& slip) const override {
+    const env::Lock lock(validity_->mutex);
+    validity_->slip = slip;
+    validity_->is_valid = validity_->file.ok() && slip.ok();
+  }
+  const std::shared_ptr<Validity>& shared_validity() const { return validity_; }
   const PolicyFile& file() const override { return file_; }
 
  private:
   const PolicyFile file_;
   const std::string version_;
-  const Status validity_;
+  const std::shared_ptr<Validity> validity_;
   const Decider decider_;
 };
 
@@ -143,8 +167,7 @@ Status mention_parameters(PolicyFile& content) {
   if (content.row_rules.empty()) return Unit{};
   BRAID_ASSIGN(const schema::Catalog any, schema::make_catalog(kSchemaless));
   for (const RowRule& row : content.row_rules) {
-    const auto names = engine::fit_row_rule(
-        row.rule, content.with_parameters({row.rule}, {}).parameters, any.schema());
+    const auto names = content.fit(row, any);
     if (!names) continue;
     for (const std::string& name : names->parameters) {
       if (std::ranges::count(kBuiltIn, name) > 0) continue;
@@ -195,6 +218,10 @@ Result<PolicyFile> read_yaml_file(std::string_view text, const std::string& file
 
 }  // namespace
 
+Error policy_unavailable() {
+  return {ErrorCode::unavailable, "the server's policy is invalid; its log has the cause"};
+}
+
 bool includes(const Actors& actors, const Identity& who, const std::set<std::string>& groups) {
   if (actors.kind == Actors::Kind::kGroup)
     return groups.contains(qualified(actors.tenant, actors.name));
@@ -214,8 +241,8 @@ Result<std::shared_ptr<const Policy>> Policy::parse(std::string_view text, const
   BRAID_ASSIGN(PolicyFile content, file.ends_with(".cedar")
                                        ? read_cedar_file(text, file, default_tenant)
                                        : read_yaml_file(text, file, default_tenant, origin));
-  const auto parsed = std::make_shared<const CompiledPolicy>(std::move(content),
-                                                             base::hex_of(base::sha256({text})));
+  const auto parsed = std::make_shared<const CompiledPolicy>(
+      std::move(content), base::hex_of(base::sha256({text})), std::make_shared<Validity>());
   // Without a schema, this checks only the conditions themselves.
   BRAID_TRY(parsed->check_schema({}, kSchemaless));
   // Also without Cedar text, so that a running server can take an edit that adds some.
@@ -224,7 +251,8 @@ Result<std::shared_ptr<const Policy>> Policy::parse(std::string_view text, const
 }
 
 std::shared_ptr<const Policy> Policy::invalid(const Error& cause) {
-  return std::make_shared<const CompiledPolicy>(PolicyFile(), "invalid", cause);
+  return std::make_shared<const CompiledPolicy>(PolicyFile(), "invalid",
+                                                std::make_shared<Validity>(cause));
 }
 
 std::shared_ptr<const Policy> Policy::for_graph(std::shared_ptr<const Policy> general,
@@ -233,7 +261,9 @@ std::shared_ptr<const Policy> Policy::for_graph(std::shared_ptr<const Policy> ge
   if (general == nullptr || aliases.empty()) return general;
   PolicyFile content = general->file();
   if (!resolve_aliases(content, graph, aliases)) return general;
-  return std::make_shared<const CompiledPolicy>(std::move(content), general->version());
+  return std::make_shared<const CompiledPolicy>(
+      std::move(content), general->version(),
+      dynamic_cast<const CompiledPolicy&>(*general).shared_validity());
 }
 
 }  // namespace braid::policy

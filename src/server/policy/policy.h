@@ -41,6 +41,9 @@ enum class Origin : std::uint8_t { kWritten, kStored };
 
 struct PolicyFile;
 
+/// What a client learns of an invalid policy.
+Error policy_unavailable();
+
 class Policy {
  public:
   /// YAML, or Cedar if `file` ends in ".cedar". Errors name the file and the line.
@@ -66,7 +69,7 @@ class Policy {
   /// Null if this actor sees every row.
   virtual std::shared_ptr<const RowPolicy> rows(const identity::Identity& who,
                                                 std::string_view graph) const = 0;
-  /// Fails if a row rule does not fit this `.pg` schema.
+  /// Fails if a row rule does not fit this `.pg` schema, or has a slip under it (slips.h).
   virtual Status check_schema(std::string_view graph, std::string_view schema) const = 0;
   /// A digest of the policy's text.
   virtual const std::string& version() const = 0;
@@ -76,8 +79,10 @@ class Policy {
   /// The tenant of the actors and groups that the file names without one.
   virtual const std::string& tenant() const = 0;
   virtual std::string cedar() const = 0;
-  /// The cause that invalid() was given, if any.
-  virtual const Status& validity() const = 0;
+  /// The cause that invalid() or set_slip() was given, if any.
+  virtual Status validity() const = 0;
+  /// Makes it and its copies for graphs invalid, or valid again, as the names around it change.
+  virtual void set_slip(const Status& slip) const = 0;
   virtual const PolicyFile& file() const = 0;
 };
 

@@ -123,6 +123,32 @@ void add_missing_parameters(std::string_view condition, Value::Object& parameter
   }
 }
 
+std::set<std::string> qualified_names(const std::set<std::pair<std::string, std::string>>& names) {
+  std::set<std::string> out;
+  for (const auto& [tenant, name] : names) out.insert(qualified(tenant, name));
+  return out;
+}
+
+bool may_be_unlisted(const Mention& mention, const identity::KnownNames& known) {
+  if (known.has_any_actor && mention.kind != NameKind::kGroup) return true;
+  const std::string_view name = mention.name;
+  const std::size_t local = name.find('/') + 1;
+  return std::ranges::any_of(known.issuer_tenants_and_prefixes, [&](const auto& issuer) {
+    const auto& [tenant, prefix] = issuer;
+    if (mention.kind == NameKind::kTenant) return tenant.empty() || tenant == name;
+    return (tenant.empty() || name.starts_with(qualified(tenant, ""))) &&
+           (mention.kind == NameKind::kGroup || name.substr(local).starts_with(prefix));
+  });
+}
+
+/// Any other branch may be created later.
+bool is_misspelt_main(std::string_view pattern) {
+  if (pattern.starts_with('*') && pattern.ends_with('*')) return false;
+  const std::string lower = base::lower_case(pattern);
+  return !matches(pattern, "main") && (matches(lower, "main") || lower == "master" ||
+                                       base::misspelling_distance(pattern, "main") <= 1);
+}
+
 /// Empty if the name can match something.
 std::string why_it_never_matches(const PolicyFile& file, const Mention& named) {
   const auto covers = [&](std::string_view name) { return named.covers(name); };
@@ -135,6 +161,16 @@ std::string why_it_never_matches(const PolicyFile& file, const Mention& named) {
       named.name.find('/') == std::string::npos) {
     return fmt::format(R"("{}" lacks its tenant; write "{}")", named.name,
                        qualified(file.tenant, named.name));
+  }
+  if (named.kind == NameKind::kBranch && is_misspelt_main(named.name)) {
+    return fmt::format(
+        "\"{0}\" does not match the branch main; write main, or for another branch a pattern such "
+        "as \"*{0}*\"",
+        named.name);
+  }
+  if (named.kind == NameKind::kProtection && file.protected_branches.empty()) {
+    return "no branch is protected; list them under protected_branches, which does not follow "
+           "`braid branch protect`";
   }
   if (named.kind == NameKind::kOwnPattern &&
       (!has_variable(named.name) || std::ranges::none_of(file.rules, uses)))
@@ -171,36 +207,40 @@ class PolicyReader {
     for (const Node& node : exempt) {
       BRAID_ASSIGN(file_.exempt.emplace_back(), read_actors(node));
     }
+    const bool restricts = std::ranges::any_of(file_.rules, restricts_protected) ||
+                           std::ranges::any_of(outline_of(file_.cedar).names, [](const auto& name) {
+                             return name.kind == NameKind::kProtection && !name.only_grants;
+                           });
+    BRAID_TRY(mention_each(NameKind::kBranch, root["protected_branches"], !restricts));
     return std::move(file_);
   }
 
  private:
-  void warn(const Node& node, std::string_view message) {
-    file_.warnings.push_back(node.error(message).message());
+  /// Whether the rule allows more on a branch that is not protected.
+  static bool restricts_protected(const AccessRule& rule) {
+    return rule.is_protected == rule.denies;
   }
 
   /// A deployed policy keeps the meaning that it had when it was accepted.
   Status report_blank(const Node& node, std::string_view message) {
     if (origin_ == Origin::kWritten) return node.error(message);
-    warn(node, message);
+    file_.warnings.push_back(node.error(message).message());
     return Unit{};
   }
 
   Status mention_each(NameKind kind, const Node& list, bool only_grants) {
     BRAID_ASSIGN(const auto items, list.items());
+    Patterns patterns;
     for (const Node& item : items) {
-      BRAID_ASSIGN(std::string pattern, item.text());
-      BRAID_TRY(file_.mention({kind, std::move(pattern), item.error(""), true}, only_grants));
+      BRAID_ASSIGN(patterns.emplace_back(), item.text());
+    }
+    if (kind == NameKind::kBranch && matches_any(patterns, "main")) return Unit{};
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      Mention named{kind, patterns[i], items[i].error(""), true};
+      if (kind == NameKind::kGraph) named.beside = patterns;
+      BRAID_TRY(file_.mention(std::move(named), only_grants));
     }
     return Unit{};
-  }
-
-  /// Any other branch may be created later.
-  void check_spelling_of_main(const Node& list, const Patterns& patterns) {
-    for (const std::string& pattern : patterns) {
-      if (!matches(pattern, "main") && base::misspelling_distance(pattern, "main") <= 1)
-        warn(list, fmt::format("\"{}\" does not match the branch main", pattern));
-    }
   }
 
   Status read_protected_branches(const Node& node) {
@@ -213,7 +253,6 @@ class PolicyReader {
             "protected branches are the same for all actors; write * for the variable");
       file_.protected_branches.push_back(pattern);
     }
-    check_spelling_of_main(node, file_.protected_branches);
     return Unit{};
   }
 
@@ -225,9 +264,10 @@ class PolicyReader {
       if (!field.first.ends_with("branch_scope")) continue;
       if (!has_scope)
         BRAID_TRY(report_blank(field.second, "write any, protected or unprotected, or remove it"));
-      if (field.second.exists() && rule.is_protected.has_value() &&
-          file_.protected_branches.empty())
-        warn(field.second, "no branch is protected; list them under protected_branches");
+      if (field.second.exists() && rule.is_protected.has_value()) {
+        BRAID_TRY(file_.mention({NameKind::kProtection, {}, field.second.error("")},
+                                !restricts_protected(rule)));
+      }
     }
     return Unit{};
   }
@@ -235,7 +275,7 @@ class PolicyReader {
   Status read_groups(const Node& node) {
     BRAID_ASSIGN(const auto groups, node.members());
     for (const auto& [group, list] : groups) {
-      groups_.insert(group);
+      file_.groups.insert(qualified(file_.tenant, group));
       if (is_blank(group)) BRAID_TRY(report_blank(list, "give this group a name"));
       if (!list.exists())
         BRAID_TRY(report_blank(list, "list the members, or write [] if identities supply them"));
@@ -251,13 +291,14 @@ class PolicyReader {
     return Unit{};
   }
 
-  Result<Actors> read_actors(const Node& node) {
+  Result<Actors> read_actors(const Node& node, bool restricts = false) {
     BRAID_ASSIGN(Actors actors, parse_actors(node));
     Mention named{NameKind::kTenant, actors.tenant, node.error("")};
     if (actors.kind != Actors::Kind::kTenant) {
       named.kind = actors.kind == Actors::Kind::kGroup ? NameKind::kGroup : NameKind::kActor;
       named.name = qualified(actors.tenant, actors.name);
     }
+    named.restricts = restricts;
     file_.mentions.push_back(std::move(named));
     return actors;
   }
@@ -274,7 +315,7 @@ class PolicyReader {
     }
     actors.kind = is_group ? Actors::Kind::kGroup : Actors::Kind::kActor;
     BRAID_ASSIGN(actors.name, read_name(node[is_group ? "group" : "actor"]));
-    if (!is_group || groups_.contains(actors.name)) return actors;
+    if (!is_group || file_.groups.contains(qualified(file_.tenant, actors.name))) return actors;
     return node["group"].error(fmt::format(
         "unknown group \"{0}\"; add it to `groups`, as `{0}: []` if identities supply its members",
         actors.name));
@@ -295,14 +336,14 @@ class PolicyReader {
     const Node body = node[rule.denies ? "deny" : "allow"];
     BRAID_TRY(check_filled(body, {"actors", "actions", "branch_scope", "target_branch_scope",
                                   "graphs", "branches", "domains", "scopes"}));
-    BRAID_ASSIGN(rule.actors, read_actors(body["actors"]));
+    BRAID_ASSIGN(rule.actors, read_actors(body["actors"], rule.denies));
     BRAID_ASSIGN(rule.is_protected, read_protection(body));
     BRAID_ASSIGN(rule.graphs, read_patterns(body["graphs"], false));
     BRAID_ASSIGN(rule.branches, read_patterns(body["branches"], true));
     BRAID_ASSIGN(rule.domains, read_patterns(body["domains"], false));
     BRAID_ASSIGN(rule.scopes, read_patterns(body["scopes"], true));
     BRAID_TRY(check_scopes(body, rule));
-    check_spelling_of_main(body["branches"], rule.branches);
+    BRAID_TRY(mention_each(NameKind::kBranch, body["branches"], !rule.denies));
     BRAID_TRY(mention_each(NameKind::kGraph, body["graphs"], !rule.denies));
     BRAID_TRY(mention_each(NameKind::kDomain, body["domains"], !rule.denies));
     return read_actions(body, rule);
@@ -324,7 +365,6 @@ class PolicyReader {
 
   const Origin origin_;
   PolicyFile file_;
-  std::set<std::string> groups_;
   std::set<std::string> ids_;
 };
 
@@ -340,14 +380,48 @@ bool Mention::covers(std::string_view text) const {
 
 Status PolicyFile::mention(Mention named, bool only_grants) {
   const std::string cause = why_it_never_matches(*this, named);
+  named.restricts = !only_grants;
   if (cause.empty()) {
     mentions.push_back(std::move(named));
   } else if (only_grants) {
     warnings.push_back(named.says(cause));
   } else {
-    return Error(named.place.code(), named.says(cause), named.place.details());
+    return named.error(cause);
   }
   return Unit{};
+}
+
+std::string_view noun_of(NameKind kind) {
+  if (kind == NameKind::kActor) return "actor";
+  if (kind == NameKind::kGroup) return "group";
+  return kind == NameKind::kTenant ? "tenant" : "attribute";
+}
+
+Result<engine::RowRuleNames> PolicyFile::fit(const RowRule& row,
+                                             const schema::Catalog& catalog) const {
+  return engine::fit_row_rule(row.rule, with_parameters({row.rule}, {}).parameters,
+                              catalog.schema());
+}
+
+std::vector<const Mention*> PolicyFile::unknown_identities(
+    const identity::KnownNames& known) const {
+  std::map<NameKind, std::set<std::string>> in_use{
+      {NameKind::kActor, qualified_names(known.actors)},
+      {NameKind::kGroup, qualified_names(known.groups)},
+      {NameKind::kTenant, known.tenants},
+      {NameKind::kAttribute, known.attributes}};
+  for (const auto& membership : memberships) {
+    for (const std::string& group : membership.second)
+      in_use[NameKind::kGroup].insert(qualified(tenant, group));
+  }
+  std::vector<const Mention*> unknown;
+  for (const Mention& each : mentions) {
+    const auto names = in_use.find(each.kind);
+    if (names == in_use.end() || names->second.contains(each.name)) continue;
+    if (each.kind == NameKind::kAttribute || !may_be_unlisted(each, known))
+      unknown.push_back(&each);
+  }
+  return unknown;
 }
 
 RowPolicy PolicyFile::with_parameters(std::vector<RowPolicy::Rule> selected,
@@ -369,13 +443,13 @@ RowPolicy PolicyFile::with_parameters(std::vector<RowPolicy::Rule> selected,
 }
 
 std::set<std::string> PolicyFile::groups_of(const identity::Identity& who) const {
-  std::set<std::string> groups;
-  for (const std::string& group : who.groups) groups.insert(qualified(who.tenant, group));
+  std::set<std::string> own;
+  for (const std::string& group : who.groups) own.insert(qualified(who.tenant, group));
   if (const auto listed = memberships.find(qualified(who.tenant, who.actor));
       listed != memberships.end()) {
-    for (const std::string& group : listed->second) groups.insert(qualified(tenant, group));
+    for (const std::string& group : listed->second) own.insert(qualified(tenant, group));
   }
-  return groups;
+  return own;
 }
 
 Result<PolicyFile> read_policy_file(const config::Node& root, std::string_view default_tenant,

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/core/row_security/rule_fit.h"
 #include "server/config/document.h"
 #include "server/identity/authenticator.h"
 #include "server/policy/cedar_text.h"
@@ -65,16 +66,28 @@ struct Mention {
   /// Its message is the place in the file.
   Error place;
   bool is_pattern = false;
+  /// The policy allows more if the name matches nothing.
+  bool restricts = false;
+  /// For a graph, all names of its list.
+  Patterns beside = {};
 
   bool covers(std::string_view text) const;
   std::string says(std::string_view message) const {
     return place.message() + std::string(message);
   }
+  Error error(std::string_view message) const {
+    return {place.code(), says(message), place.details()};
+  }
 };
+
+/// Such as "actor", for a kind of name that identities have.
+std::string_view noun_of(NameKind kind);
 
 struct PolicyFile {
   /// The tenant of the groups, and of each actor whose tenant is not stated.
   std::string tenant;
+  /// The qualified names of the declared groups.
+  std::set<std::string> groups;
   /// Group names by qualified actor name.
   std::map<std::string, std::set<std::string>> memberships;
   Patterns protected_branches;
@@ -90,6 +103,10 @@ struct PolicyFile {
   /// The rules, with a value for each of their parameters.
   RowPolicy with_parameters(std::vector<RowPolicy::Rule> selected,
                             const identity::Identity& who) const;
+  /// Errors: those of check_row_policy().
+  Result<engine::RowRuleNames> fit(const RowRule& row, const schema::Catalog& catalog) const;
+  /// The actors, groups, tenants and attributes that no identity has.
+  std::vector<const Mention*> unknown_identities(const identity::KnownNames& known) const;
   /// Records the name. If it can never match, that is a warning where the policy then allows less,
   /// and otherwise an error.
   Status mention(Mention named, bool only_grants);

@@ -8,8 +8,7 @@
 //   D2  One process at a time writes: it holds LOCK, also when it came through a link, and the
 //       directory itself, should somebody remove LOCK.
 //   D3  No writer opens a graph whose log, objects, names or state lie behind a link in it.
-//   D4  FORMAT names format 2, durably, before the log holds a record that names a domain, and
-//       a later format before it holds a schema, domain or fragment that needs it.
+//   D4  FORMAT names the writer's format, durably, before that writer appends to the log.
 // Threads: values; LOCK belongs to its holder.
 #pragma once
 
@@ -24,16 +23,12 @@
 
 namespace braid::backend {
 
-/// The format of a new graph. It stays until the graph needs a record type of a later one.
-inline constexpr std::uint32_t kFirstFormat = 1;
-/// The newest format that this version reads and writes. 2 adds the record type `transaction`.
-/// 3 adds Json, schemaless graphs and edge types with several pairs of endpoints.
-/// 4 adds outbox consumers and fragments that store nullable vectors as variable-size lists.
-/// docs/formats/directory.md lists what 5 to 14 add.
-inline constexpr std::uint32_t kFormat = 14;
+/// The format that this version writes. It reads this one and all earlier ones, which
+/// docs/formats/directory.md lists.
+inline constexpr std::uint32_t kFormat = 15;
 
 struct FormatStamp {
-  std::uint32_t format = kFirstFormat;
+  std::uint32_t format = kFormat;
   GraphId graph;
   /// False while init is at work.
   bool ready = false;

@@ -94,19 +94,8 @@ Result<table::Pin> FragmentFile::finish() {
   pin.object = object_;
   pin.size_bytes = parts_->sink.size_bytes();
   pin.digest = parts_->sink.digest();
-  if (store_.upgrade_format_ && table::has_nullable_vector(*type_)) {
-    BRAID_TRY(store_.upgrade_format_(table::kCompactVectorsFormat));
-  }
-  if (store_.upgrade_format_ && parts_->writer->is_packed()) {
-    BRAID_TRY(store_.upgrade_format_(type_->is_schemaless ? table::kShreddedFormat
-                                                          : table::kPackedFormat));
-  }
-  if (store_.upgrade_format_ && parts_->writer->has_point()) {
-    BRAID_TRY(store_.upgrade_format_(columnar::kPointFormat));
-  }
   if (parts_->chunks) {
     BRAID_TRY(parts_->chunks->finish());
-    if (store_.upgrade_format_) BRAID_TRY(store_.upgrade_format_(table::kBlobChunksFormat));
     const env::Lock lock(store_.mutex_);
     store_.chunked_bytes_[object_.substr(0, object_.find('-'))] += parts_->chunked_bytes;
   }

@@ -66,10 +66,8 @@ std::string object_path(std::string_view object) {
                      shard_of(object), object);
 }
 
-FragmentStore::FragmentStore(env::FileSystem& files, std::string directory,
-                             UpgradeFormat upgrade_format)
+FragmentStore::FragmentStore(env::FileSystem& files, std::string directory)
     : files_(files),
-      upgrade_format_(std::move(upgrade_format)),
       directory_(std::move(directory)),
       fragments_(env::join(directory_, "fragments")),
       indexes_(env::join(directory_, "index")),

@@ -72,11 +72,8 @@ class FragmentStore : public table::FragmentSource {
     bool kept_ = false;
   };
 
-  /// Durably raises the graph's disk format. Called before a file that needs it gets its name.
-  using UpgradeFormat = std::function<Status(std::uint32_t format)>;
-
   /// `directory`: the graph's `objects`, made when the first fragment is.
-  FragmentStore(env::FileSystem& files, std::string directory, UpgradeFormat upgrade_format = {});
+  FragmentStore(env::FileSystem& files, std::string directory);
 
   Result<std::shared_ptr<const table::Fragment>> fragment(
       const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type,
@@ -249,7 +246,6 @@ class FragmentStore : public table::FragmentSource {
   void close_files(const IsDead& is_dead) BRAID_EXCLUDES(mutex_);
 
   env::FileSystem& files_;
-  const UpgradeFormat upgrade_format_;
   const std::string directory_;
   const std::string fragments_;
   const std::string indexes_;

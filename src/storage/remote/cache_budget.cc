@@ -38,6 +38,16 @@ std::map<std::string, std::uint64_t> CacheBudget::excess() const {
   return oldest;
 }
 
+std::map<std::string, std::uint64_t> CacheBudget::oldest(bool wants_all) const {
+  const env::Lock lock(mutex_);
+  std::map<std::string, std::uint64_t> files;
+  for (const Item& item : by_use_) {
+    if (!wants_all && 2 * files.size() >= by_use_.size()) break;
+    files.emplace(item.path, item.size_bytes);
+  }
+  return files;
+}
+
 bool CacheBudget::is_over_limit() const {
   const env::Lock lock(mutex_);
   return bytes_ > bytes_max_;

@@ -28,6 +28,8 @@ class CacheBudget {
   /// If the limit is exceeded, the least recently used files with their sizes, until a twentieth of
   /// it is free. Never the file that was used last.
   std::map<std::string, std::uint64_t> excess() const;
+  /// The less recently used half of the files with their sizes, or all of them.
+  std::map<std::string, std::uint64_t> oldest(bool wants_all) const;
   bool is_over_limit() const;
   /// The file no longer counts towards the limit.
   void exempt(std::string_view path);

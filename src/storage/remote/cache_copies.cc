@@ -160,7 +160,7 @@ void CacheCopies::note_growth(const std::string& name, std::uint64_t size_bytes)
   if (has(name)) budget_.record(root_ + name, size_bytes);
 }
 
-void CacheCopies::evict_partial(const std::string& name) {
+bool CacheCopies::evict_partial(const std::string& name) {
   {
     const env::Lock lock(partial_mutex_);
     std::erase_if(detached_, [](const auto& copy) { return copy.expired(); });
@@ -168,10 +168,11 @@ void CacheCopies::evict_partial(const std::string& name) {
     if (detached_.size() >= kDetachedCopiesMax && found != partial_.end() &&
         !found->second.expired()) {
       exempt(name);
-      return;
+      return false;
     }
   }
   drop(name);
+  return true;
 }
 
 void CacheCopies::drop(const std::string& name) {
@@ -201,9 +202,10 @@ void CacheCopies::drop_if(const std::function<bool(const std::string&)>& is_drop
   }
 }
 
-std::map<std::string, std::uint64_t> CacheCopies::excess() const {
+std::map<std::string, std::uint64_t> CacheCopies::by_name(
+    const std::map<std::string, std::uint64_t>& by_path) const {
   std::map<std::string, std::uint64_t> names;
-  for (const auto& [path, size_bytes] : budget_.excess())
+  for (const auto& [path, size_bytes] : by_path)
     names.emplace(path.substr(root_.size()), size_bytes);
   return names;
 }

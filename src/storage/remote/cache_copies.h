@@ -70,11 +70,14 @@ class CacheCopies {
       const std::string& name, const std::function<Result<std::shared_ptr<PartialCopy>>()>& open)
       BRAID_EXCLUDES(partial_mutex_);
   void note_growth(const std::string& name, std::uint64_t size_bytes);
-  /// As drop(), unless too many copies would then keep their files open.
-  void evict_partial(const std::string& name) BRAID_EXCLUDES(mutex_, partial_mutex_);
+  /// As drop(), unless too many copies would then keep their files open. Returns whether it did.
+  bool evict_partial(const std::string& name) BRAID_EXCLUDES(mutex_, partial_mutex_);
 
-  /// As CacheBudget::excess() and exempt(), by name.
-  std::map<std::string, std::uint64_t> excess() const;
+  /// As CacheBudget::excess(), oldest() and exempt(), by name.
+  std::map<std::string, std::uint64_t> excess() const { return by_name(budget_.excess()); }
+  std::map<std::string, std::uint64_t> oldest(bool wants_all) const {
+    return by_name(budget_.oldest(wants_all));
+  }
   void exempt(const std::string& name) { budget_.exempt(root_ + name); }
   bool is_over_limit() const { return budget_.is_over_limit(); }
   bool is_last_copy(const std::string& name) const;
@@ -87,6 +90,8 @@ class CacheCopies {
   };
 
   void adopt(const std::string& folder);
+  std::map<std::string, std::uint64_t> by_name(
+      const std::map<std::string, std::uint64_t>& by_path) const;
   /// Nothing for the copy of an earlier release, or if a crash has lost the note.
   std::optional<Known> find(const std::string& name) BRAID_EXCLUDES(mutex_);
 

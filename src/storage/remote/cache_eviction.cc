@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Removes copies from the cache: for its size limit, and because their data has expired or been
-// erased. Neither removes the copy of a needed file that the back end is known to lack.
+// Removes copies from the cache: for its size limit, for a full disk, and because their data has
+// expired or been erased. None of these removes the copy of a needed file that the back end is
+// known to lack.
 #include <tuple>
 #include <utility>
 
@@ -75,33 +76,51 @@ void SharedFiles::evict() {
   // Asking whether a file is needed may read other files, and so come here again.
   const auto pause = pause_eviction();
   if (eviction_pauses_ > 1) return;
-  const FileSizes excess = copies_.excess();
+  FileUsers* const users = users_;
+  evict_copies(copies_.excess(), users == nullptr ? nullptr : users->needed_files());
+}
+
+// It does not ask whether a file is needed, because that may write to the full disk.
+bool SharedFiles::evict_for_room() {
+  const auto pause = pause_eviction();
+  for (const bool wants_all : {false, true}) {
+    FileSizes oldest = copies_.oldest(wants_all);
+    if (eviction_pauses_ > 1)
+      std::erase_if(oldest, [](const auto& copy) { return is_essential(copy.first); });
+    if (evict_copies(oldest, nullptr)) return true;
+  }
+  return false;
+}
+
+bool SharedFiles::evict_copies(const FileSizes& victims, const FileUsers::IsNeeded& is_needed) {
   std::vector<std::string> essential;
-  for (const auto& [name, size_bytes] : excess) {
+  bool has_evicted = false;
+  for (const auto& [name, size_bytes] : victims) {
     if (is_essential(name)) {
       essential.push_back(name);
     } else if (name.ends_with(kPartialSuffix)) {
-      copies_.evict_partial(name);
+      has_evicted = copies_.evict_partial(name) || has_evicted;
     } else {
       copies_.drop(name);
+      has_evicted = true;
     }
   }
   const auto stored = stored_sizes(essential);
-  if (!stored) return;
-  FileUsers* const users = users_;
-  const FileUsers::IsNeeded is_needed = users == nullptr ? nullptr : users->needed_files();
+  if (!stored) return has_evicted;
   for (const std::string& name : essential) {
     const auto found = stored->find(name);
     const bool is_stored =
-        found != stored->end() && found->second == excess.at(name) && !copies_.is_last_copy(name);
+        found != stored->end() && found->second == victims.at(name) && !copies_.is_last_copy(name);
     const Result<bool> is_kept =
         is_stored || !is_needed ? Result<bool>(!is_stored) : is_needed(name);
     if (is_kept && !*is_kept) {
       copies_.drop(name);
+      has_evicted = true;
     } else {
       copies_.exempt(name);
     }
   }
+  return has_evicted;
 }
 
 bool SharedFiles::drop_unneeded(CacheCopies& copies) {

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/caching_file_system.h"
 #include "base/util/coding.h"
 
 namespace braid::shared {
@@ -26,9 +27,10 @@ Position noted_first(env::FileSystem& files, const std::string& cache_path) {
 
 }  // namespace
 
-LogMirror::LogMirror(env::FileSystem& files, std::string directory, std::uint64_t bytes_max)
-    : files_(files), directory_(std::move(directory)), budget_(files, bytes_max) {
-  std::ignore = files_.create_directory(directory_);
+LogMirror::LogMirror(env::FileSystem& files, std::string directory, std::uint64_t bytes_max,
+                     CacheSpace* space)
+    : files_(files), directory_(std::move(directory)), space_(space), budget_(files, bytes_max) {
+  std::ignore = with_room([this] { return files_.create_directory(directory_); });
   const auto names = files_.list(directory_);
   if (!names) return;
   for (const std::string& name : *names) {
@@ -41,12 +43,22 @@ std::string LogMirror::path_of(std::uint64_t position) const {
   return fmt::format("{}/{:016}", directory_, position / kEntryRecordsMax);
 }
 
-LogMirror::Block* LogMirror::block_at(const std::string& path, bool creates) {
-  const bool exists = budget_.use(path);
-  if (!exists) open_.erase(path);
+// A commit waits for this, and must not outlast its writer's lease by waiting for other handles.
+Status LogMirror::with_room(const std::function<Status()>& write) {
+  Status written = space_ == nullptr || is_disk_full_
+                       ? write()
+                       : space_->with_room(write, CacheSpace::Others::kLeftAlone);
+  is_disk_full_ = env::lacks_space(written);
+  return written;
+}
+
+LogMirror::Block* LogMirror::block_at(const std::string& path) {
+  if (!budget_.use(path)) {
+    open_.erase(path);
+    return nullptr;
+  }
   if (const auto found = open_.find(path); found != open_.end()) return &found->second;
-  if (!exists && !creates) return nullptr;
-  auto file = files_.open(path, exists ? env::OpenMode::kReadWrite : env::OpenMode::kCreateNew);
+  auto file = files_.open(path, env::OpenMode::kReadWrite);
   const auto size = file ? (*file)->size() : Result<std::uint64_t>(file.error());
   if (!size) {
     discard(path);
@@ -75,15 +87,24 @@ void LogMirror::discard(const std::string& path) {
 }
 
 void LogMirror::add(const EntryHeader& header, std::string_view bytes) {
-  const env::Lock lock(mutex_);
-  if (header.record_count > 0 && header.slot.position >= first_.value)
-    append_entry(header.slot, header.record_count, bytes);
+  std::ignore = with_room([&]() -> Status {
+    const env::Lock lock(mutex_);
+    if (header.record_count == 0 || header.slot.position < first_.value) return Unit{};
+    return append_entry(header.slot, header.record_count, bytes);
+  });
 }
 
-void LogMirror::append_entry(store::Slot slot, std::uint32_t record_count, std::string_view bytes) {
+Status LogMirror::append_entry(store::Slot slot, std::uint32_t record_count,
+                               std::string_view bytes) {
   const std::string path = path_of(slot.position);
-  Block* const block = block_at(path, true);
-  if (block == nullptr || block->places.contains(slot.position)) return;
+  if (!budget_.use(path)) {
+    open_.erase(path);
+    std::ignore = files_.remove(path);
+    BRAID_TRY(files_.open(path, env::OpenMode::kCreateNew));
+    budget_.record(path, 0);
+  }
+  Block* const block = block_at(path);
+  if (block == nullptr || block->places.contains(slot.position)) return Unit{};
   const Place place{slot.step, record_count, static_cast<std::uint32_t>(bytes.size()),
                     block->end + kPlaceBytes};
   base::ByteWriter out;
@@ -92,15 +113,19 @@ void LogMirror::append_entry(store::Slot slot, std::uint32_t record_count, std::
   out.u32(place.record_count);
   out.u32(place.size_bytes);
   out.raw(bytes);
-  if (!block->file->write_at(block->end, out.view())) return discard(path);
+  if (Status written = block->file->write_at(block->end, out.view()); !written) {
+    if (block->end == 0 || !block->file->truncate(block->end)) discard(path);
+    return written;
+  }
   block->places[slot.position] = place;
   block->end += out.size();
   budget_.add(path, block->end);
+  return Unit{};
 }
 
 std::optional<store::SlotEntry> LogMirror::find_in(const std::string& path,
                                                    std::uint64_t position) {
-  const Block* const block = block_at(path, false);
+  const Block* const block = block_at(path);
   if (block == nullptr) return std::nullopt;
   auto after = block->places.upper_bound(position);
   if (after == block->places.begin()) return std::nullopt;
@@ -126,7 +151,7 @@ std::optional<store::SlotEntry> LogMirror::find(Position position) {
 std::optional<store::SlotEntry> LogMirror::newest() {
   const env::Lock lock(mutex_);
   const std::vector<std::string> paths = budget_.paths();
-  const Block* const block = paths.empty() ? nullptr : block_at(paths.back(), false);
+  const Block* const block = paths.empty() ? nullptr : block_at(paths.back());
   if (block == nullptr || block->places.empty()) return std::nullopt;
   return find_in(paths.back(), block->places.rbegin()->first);
 }
@@ -140,21 +165,32 @@ std::uint64_t LogMirror::size_bytes() {
   return bytes;
 }
 
+bool LogMirror::evict() {
+  const env::Lock lock(mutex_);
+  const std::vector<std::string> paths = budget_.paths();
+  for (std::size_t i = 0; i < paths.size() / 2; ++i) discard(paths[i]);
+  return paths.size() > 1 && !files_.stat(paths.front());
+}
+
+Status LogMirror::note_first(Position first) {
+  const env::Lock lock(mutex_);
+  const std::string cache_path = env::parent_of(directory_);
+  if (first <= std::max(Position{1}, noted_first(files_, cache_path))) return Unit{};
+  base::ByteWriter out;
+  out.u64(first.value);
+  return env::replace_file(files_, env::join(cache_path, kFirstName), out.view());
+}
+
 void LogMirror::remove_before(Position first) {
+  std::ignore = with_room([&] { return note_first(first); });
   const env::Lock lock(mutex_);
   if (first < first_) return;  // a concurrent refresh has seen a later truncation
   first_ = first;
-  const std::string cache_path = env::parent_of(directory_);
-  if (first > std::max(Position{1}, noted_first(files_, cache_path))) {
-    base::ByteWriter out;
-    out.u64(first.value);
-    std::ignore = env::replace_file(files_, env::join(cache_path, kFirstName), out.view());
-  }
   const std::string boundary = path_of(first.value);
   for (const std::string& path : budget_.paths()) {
     if (path < boundary) discard(path);
   }
-  const Block* const block = block_at(boundary, false);
+  const Block* const block = block_at(boundary);
   if (block == nullptr || block->places.empty() || block->places.begin()->first >= first.value)
     return;
   // A salvage needs the later entries, which include the record of the truncation.
@@ -164,7 +200,7 @@ void LogMirror::remove_before(Position first) {
   discard(boundary);
   for (const auto& [position, place] : kept) {
     if (const auto bytes = env::read_exactly(*old, boundary, place.offset, place.size_bytes))
-      append_entry({position, place.step}, place.record_count, *bytes);
+      std::ignore = append_entry({position, place.step}, place.record_count, *bytes);
   }
 }
 

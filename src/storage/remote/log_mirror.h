@@ -3,20 +3,25 @@
 // No entry is synced, and a failure only makes an entry absent. Threads: any.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 
 #include "storage/remote/cache_budget.h"
+#include "storage/remote/cache_space.h"
 #include "storage/remote/entry.h"
 
 namespace braid::shared {
 
 class LogMirror {
  public:
-  LogMirror(env::FileSystem& files, std::string directory, std::uint64_t bytes_max);
+  /// `space` may be null. Otherwise it outlives the mirror.
+  LogMirror(env::FileSystem& files, std::string directory, std::uint64_t bytes_max,
+            CacheSpace* space = nullptr);
 
   void add(const EntryHeader& header, std::string_view bytes);
   /// The entry with this record. Its checksum holds.
@@ -28,6 +33,9 @@ class LogMirror {
   /// The latest truncation that any cache directory of the graph on this machine has noted. It is
   /// the only trace of the removed entries if the back end loses that truncation.
   Position newest_truncation() const;
+  /// Removes the older half of the files, and returns false if there is none to remove. The newest
+  /// file stays, because it reveals a back end that has lost commits.
+  bool evict();
 
  private:
   struct Place {
@@ -44,16 +52,21 @@ class LogMirror {
   };
 
   std::string path_of(std::uint64_t position) const;
-  /// Null if there is no such file, and none can be created or is to be.
-  Block* block_at(const std::string& path, bool creates) BRAID_REQUIRES(mutex_);
+  /// Null if there is no such file, or if it cannot be opened.
+  Block* block_at(const std::string& path) BRAID_REQUIRES(mutex_);
+  Status with_room(const std::function<Status()>& write) BRAID_EXCLUDES(mutex_);
+  Status note_first(Position first) BRAID_EXCLUDES(mutex_);
   std::optional<store::SlotEntry> find_in(const std::string& path, std::uint64_t position)
       BRAID_REQUIRES(mutex_);
   void discard(const std::string& path) BRAID_REQUIRES(mutex_);
-  void append_entry(store::Slot slot, std::uint32_t record_count, std::string_view bytes)
+  Status append_entry(store::Slot slot, std::uint32_t record_count, std::string_view bytes)
       BRAID_REQUIRES(mutex_);
 
   env::FileSystem& files_;
   const std::string directory_;
+  CacheSpace* const space_;
+  /// No room could be made for the last write, so none is made until a write succeeds.
+  std::atomic<bool> is_disk_full_{false};
   CacheBudget budget_;
   env::Mutex mutex_;
   std::map<std::string, Block> open_ BRAID_GUARDED_BY(mutex_);

@@ -235,7 +235,13 @@ Result<std::shared_ptr<env::File>> PartialCopy::writable() const {
       .with("remedy", "repeat the request");
 }
 
+// Room is made without the mutex, because that may evict this very copy.
 Status PartialCopy::write(std::size_t first, std::string_view bytes, bool replaces) const {
+  const auto attempt = [&] { return write_once(first, bytes, replaces); };
+  return origin_.with_room ? origin_.with_room(attempt) : attempt();
+}
+
+Status PartialCopy::write_once(std::size_t first, std::string_view bytes, bool replaces) const {
   const std::size_t end = first + ((bytes.size() + kBlockBytes - 1) / kBlockBytes);
   std::uint64_t loaded_bytes = 0;
   {

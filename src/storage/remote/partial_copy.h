@@ -36,6 +36,8 @@ class PartialCopy final : public env::PartialFile {
     std::function<Result<std::shared_ptr<const env::MappedFile>>()> verified;
     std::function<void(std::uint64_t loaded_bytes)> note_growth;
     std::function<void()> discard;
+    /// CacheSpace::with_room(). If it is empty, a write is tried once.
+    std::function<Status(const std::function<Status()>& write)> with_room = {};
   };
 
   struct Sizes {
@@ -91,6 +93,8 @@ class PartialCopy final : public env::PartialFile {
   /// Writes `bytes`, which begin at block `first`. Loaded blocks stay as they are unless
   /// `replaces`.
   Status write(std::size_t first, std::string_view bytes, bool replaces) const
+      BRAID_EXCLUDES(mutex_);
+  Status write_once(std::size_t first, std::string_view bytes, bool replaces) const
       BRAID_EXCLUDES(mutex_);
   Result<std::shared_ptr<env::File>> writable() const BRAID_REQUIRES(mutex_);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens the files of a shared graph for reads in ranges.
 #include <optional>
+#include <tuple>
 #include <utility>
 
 #include "base/env/read_together.h"
@@ -60,6 +61,10 @@ PartialCopy::Origin SharedFiles::origin_of(const std::string& name,
   origin.discard = [weak, part] {
     if (const auto self = weak.lock()) self->copies_.drop(part);
   };
+  origin.with_room = [weak](const std::function<Status()>& write) {
+    const auto self = weak.lock();
+    return self == nullptr ? write() : self->with_room(write);
+  };
   return origin;
 }
 
@@ -75,17 +80,24 @@ Result<std::shared_ptr<PartialCopy>> SharedFiles::open_partial(const std::string
       size_bytes = earlier->object_bytes;
     }
     BRAID_TRY(create_directories(local_, env::parent_of(root_ + part)));
-    return PartialCopy::open(local_, workers_, root_ + part, *size_bytes,
-                             origin_of(name, expected));
+    auto opened =
+        PartialCopy::open(local_, workers_, root_ + part, *size_bytes, origin_of(name, expected));
+    if (!opened) std::ignore = local_.remove(root_ + part);  // no eviction would know of it
+    return opened;
   };
-  BRAID_ASSIGN(std::shared_ptr<PartialCopy> copy, copies_.partial(part, open));
+  std::shared_ptr<PartialCopy> copy;
+  const auto find_or_open = [&]() -> Status {
+    BRAID_ASSIGN(copy, copies_.partial(part, open));
+    return Unit{};
+  };
+  BRAID_TRY(with_room(find_or_open));
   if (copy != nullptr || size_bytes) return copy;
   // The reply to the first range tells the size.
   env::before_download(workers_);
   BRAID_ASSIGN(const store::ObjectRange head, download_range(name, 0, PartialCopy::kBlockBytes));
   if (head.object_bytes == 0) return copy;
   size_bytes = head.object_bytes;
-  BRAID_ASSIGN(copy, copies_.partial(part, open));
+  BRAID_TRY(with_room(find_or_open));
   if (copy != nullptr) BRAID_TRY(copy->add(head));
   return copy;
 }

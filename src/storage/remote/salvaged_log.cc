@@ -100,8 +100,11 @@ Status SalvagedLog::open_files(const env::Env& env, const store::Stores& stores,
   }
   follower_ = std::make_unique<SharedLog>(
       SharedLog::Parts{.env = env, .stores = stores, .mirror = *mirrors_.front()}, head_);
-  // Nothing is evicted, because a cached file may be the last good copy.
-  files_ = std::make_unique<SharedFiles>(env, path(), *objects_, *follower_, false, UINT64_MAX);
+  // Nothing is evicted, because a cached file may be the last good copy. No other cache directory
+  // is below path(), so `space_` finds nothing to evict either.
+  space_ = std::make_shared<CacheSpace>(env, path());
+  files_ =
+      std::make_unique<SharedFiles>(env, path(), *objects_, *follower_, *space_, false, UINT64_MAX);
   const std::string spool = env::join(path(), "salvage.tmp");
   std::ignore = env.files.remove(spool);
   BRAID_ASSIGN(spool_, env.files.open(spool, env::OpenMode::kCreateNew));

@@ -66,6 +66,7 @@ class SalvagedLog {
   std::vector<std::unique_ptr<LogMirror>> mirrors_;
   std::shared_ptr<store::ObjectStore> objects_;
   std::unique_ptr<SharedLog> follower_;
+  std::shared_ptr<CacheSpace> space_;
   std::unique_ptr<SharedFiles> files_;
   /// A local file without a name, so that each entry is fetched once.
   std::unique_ptr<env::File> spool_;

@@ -70,12 +70,14 @@ Error no_object(const std::string& name) {
 }  // namespace
 
 SharedFiles::SharedFiles(const env::Env& env, std::string root, store::ObjectStore& objects,
-                         SharedLog& log, bool is_writer, std::uint64_t cache_bytes_max)
+                         SharedLog& log, CacheSpace& space, bool is_writer,
+                         std::uint64_t cache_bytes_max)
     : local_(env.files),
       clock_(env.clock),
       root_(std::move(root) + '/'),
       objects_(objects),
       log_(log),
+      space_(space),
       is_writer_(is_writer),
       remote_(objects, env.clock, log.head().takeover_count, is_writer),
       copies_(env.files, root_, cache_bytes_max),
@@ -125,11 +127,11 @@ Result<SharedFiles::Download> SharedFiles::fetch(const std::string& name,
       root_ + "download-" + std::to_string(&mutex_of(name) - file_mutexes_.data()) + ".tmp";
   std::ignore = local_.remove(temporary);
   auto fetched = [&]() -> Result<Download> {
-    BRAID_ASSIGN(const auto file, local_.open(temporary, env::OpenMode::kCreateNew));
+    BRAID_ASSIGN(const auto file, space_.open(temporary, env::OpenMode::kCreateNew));
     BRAID_ASSIGN(const Download copy, download(name, expected, file.get()));
     if (!is_replaceable(name)) BRAID_TRY(file->sync());  // a crash may lose the checksum
-    BRAID_TRY(create_directories(local_, env::parent_of(path)));
-    BRAID_TRY(local_.rename(temporary, path));
+    BRAID_TRY(make_folders(env::parent_of(path)));
+    BRAID_TRY(with_room([&] { return local_.rename(temporary, path); }));
     return copy;
   }();
   if (fetched) {
@@ -191,15 +193,20 @@ Status SharedFiles::write_format_file() {
   const env::Lock lock(mutex_);
   const backend::FormatStamp stamp = log_.head().stamp;
   if (written_format_ == stamp.format) return Unit{};
-  BRAID_TRY(env::replace_file(local_, root_ + "FORMAT", backend::print(stamp)));
+  BRAID_TRY(with_room(
+      [&] { return env::replace_file(local_, root_ + "FORMAT", backend::print(stamp)); }));
   written_format_ = stamp.format;
   return Unit{};
+}
+
+Status SharedFiles::make_folders(const std::string& path) {
+  return with_room([&] { return create_directories(local_, path); });
 }
 
 Result<std::unique_ptr<env::File>> SharedFiles::open(std::string_view path, env::OpenMode mode) {
   if (path == root_ + "FORMAT") BRAID_TRY(write_format_file());
   const auto name = name_of(path);
-  if (!name) return local_.open(path, mode);
+  if (!name) return space_.open(path, mode);
   if (mode != env::OpenMode::kRead)
     return Error(ErrorCode::internal, "a shared file cannot be written in place")
         .with("file", *name);
@@ -231,7 +238,7 @@ Result<std::vector<std::string>> SharedFiles::list(std::string_view directory) {
     const std::size_t slash = file.find('/', folder->size() + 1);
     const std::string child = file.substr(0, slash);
     if (names.insert(child.substr(folder->size() + 1)).second && slash != std::string::npos)
-      BRAID_TRY(create_directories(local_, root_ + child));
+      BRAID_TRY(make_folders(root_ + child));
   }
   for (const std::string& name : local_names ? *local_names : std::vector<std::string>()) {
     if (!name_of(env::join(directory, name))) names.insert(name);
@@ -248,7 +255,7 @@ Result<env::FileInfo> SharedFiles::stat(std::string_view path) {
   if (!may_be_folder(*name)) return no_object(*name);
   BRAID_ASSIGN(const FileSizes files, remote_.list(*name + '/'));
   if (files.empty()) return no_object(*name);
-  BRAID_TRY(create_directories(local_, std::string(path)));
+  BRAID_TRY(make_folders(std::string(path)));
   return local_.stat(path);
 }
 
@@ -308,7 +315,7 @@ Status SharedFiles::rename(std::string_view from, std::string_view to) {
       if (const auto position = checkpoint_named(to.substr(root_.size())))
         BRAID_TRY(upload_checkpoint(local_, std::string(from), objects_, *position));
     }
-    return local_.rename(from, to);
+    return with_room([&] { return local_.rename(from, to); });
   }
   BRAID_TRY(log_.check_lease());
   BRAID_ASSIGN(const auto file, local_.map(from));
@@ -316,7 +323,7 @@ Status SharedFiles::rename(std::string_view from, std::string_view to) {
   const CacheCopies::Checksum sum{base::crc32c(file->bytes()), true};
   {
     const env::Lock lock(mutex_of(*name));
-    BRAID_TRY(local_.rename(from, to));
+    BRAID_TRY(with_room([&] { return local_.rename(from, to); }));
     copies_.add(*name, file->bytes().size(), sum, clock_.steady_ns());
   }
   evict();

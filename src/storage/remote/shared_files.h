@@ -16,6 +16,7 @@
 
 #include "base/env/caching_file_system.h"
 #include "storage/remote/cache_copies.h"
+#include "storage/remote/cache_space.h"
 #include "storage/remote/remote_files.h"
 #include "storage/remote/shared_log.h"
 
@@ -41,7 +42,7 @@ class SharedFiles final : public env::CachingFileSystem {
  public:
   /// `log` is used only while the graph is open.
   SharedFiles(const env::Env& env, std::string root, store::ObjectStore& objects, SharedLog& log,
-              bool is_writer, std::uint64_t cache_bytes_max);
+              CacheSpace& space, bool is_writer, std::uint64_t cache_bytes_max);
   /// Removes the copies of actor names, which can be erased while the cache is idle.
   ~SharedFiles() override;
   SharedFiles(const SharedFiles&) = delete;
@@ -51,7 +52,9 @@ class SharedFiles final : public env::CachingFileSystem {
   Result<std::shared_ptr<const env::MappedFile>> map(std::string_view path) override;
   Result<std::vector<std::string>> list(std::string_view directory) override;
   Result<env::FileInfo> stat(std::string_view path) override;
-  Status create_directory(std::string_view path) override { return local_.create_directory(path); }
+  Status create_directory(std::string_view path) override {
+    return with_room([&] { return local_.create_directory(path); });
+  }
   Status remove(std::string_view path) override;
   Status remove_directory(std::string_view path) override;
   Status rename(std::string_view from, std::string_view to) override;
@@ -72,6 +75,9 @@ class SharedFiles final : public env::CachingFileSystem {
   Result<std::shared_ptr<const env::MappedFile>> map_expected(
       const env::ExpectedFile& file) override;
   Result<env::RemovedFiles> remove_all(std::span<const std::string> paths) override;
+  Status with_room(const std::function<Status()>& write) override {
+    return space_.with_room(write);
+  }
 
   // partial_files.cc
   Result<std::shared_ptr<const env::MappedFile>> map_partly(
@@ -91,6 +97,8 @@ class SharedFiles final : public env::CachingFileSystem {
   void prune_if_due();
   /// Removes the copies of indexes and actor names, so that the next reads come from the back end.
   void drop_derived_copies();
+  /// CacheSpace::Evictors::copies.
+  bool evict_for_room();
 
  private:
   struct Download {
@@ -119,6 +127,7 @@ class SharedFiles final : public env::CachingFileSystem {
   /// Gives `not_found` its cause, if a cleanup has deleted the file under this reader.
   Error explained(const std::string& name, const Error& error);
   Status write_format_file();
+  Status make_folders(const std::string& path);
 
   /// `not_found` if the file is absent.
   Result<store::ObjectRange> download_range(const std::string& name, std::uint64_t offset,
@@ -140,6 +149,8 @@ class SharedFiles final : public env::CachingFileSystem {
   void evict();
   /// The part of that which sends no request and reads no file, for use in the middle of a read.
   void evict_partial_copies();
+  /// Returns whether it has evicted any. Without `is_needed`, every file counts as needed.
+  bool evict_copies(const FileSizes& victims, const FileUsers::IsNeeded& is_needed);
   Result<FileSizes> stored_sizes(const std::vector<std::string>& names);
   /// Returns whether it could tell for each copy if it is needed.
   bool drop_unneeded(CacheCopies& copies);
@@ -150,6 +161,7 @@ class SharedFiles final : public env::CachingFileSystem {
   const std::string root_;
   store::ObjectStore& objects_;
   SharedLog& log_;
+  CacheSpace& space_;
   const bool is_writer_;
   RemoteFiles remote_;
   CacheCopies copies_;

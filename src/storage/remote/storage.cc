@@ -73,9 +73,15 @@ Result<std::shared_ptr<Storage>> Storage::prepare(const env::Env& env, store::St
   self->stores_ = std::move(stores);
   self->objects_ = std::move(objects);
   BRAID_ASSIGN(self->options_, with_defaults(options.storage));
-  BRAID_ASSIGN(self->cache_, lock_cache_directory(env, self->options_.cache_directory, storage));
+  const std::string& root = self->options_.cache_directory;
+  self->space_ = std::make_shared<CacheSpace>(env, root);
+  BRAID_TRY(self->space_->with_room([&]() -> Status {
+    BRAID_ASSIGN(self->cache_, lock_cache_directory(env, root, storage));
+    return Unit{};
+  }));
   self->mirror_ = std::make_unique<LogMirror>(env.files, env::join(self->cache_.path, "mirror"),
-                                              self->options_.cache_bytes_max / kMirrorShare);
+                                              self->options_.cache_bytes_max / kMirrorShare,
+                                              self->space_.get());
   self->candidate_ = {.cache = self->cache_.id,
                       .period_ms = self->options_.lease_ms,
                       .holder = options.process_name,
@@ -123,6 +129,7 @@ Result<std::shared_ptr<Storage>> Storage::open(const env::Env& env, std::string_
 
 Storage::~Storage() {
   if (owned_log_ != nullptr) std::ignore = owned_log_->close();
+  if (space_ != nullptr) space_->stop();
 }
 
 SharedLog::Parts Storage::log_parts() {
@@ -131,7 +138,8 @@ SharedLog::Parts Storage::log_parts() {
     return remove_checkpoints_before(*objects_, first);
   };
   const auto keep_note = [this](std::string_view note) {
-    std::ignore = env::replace_file(env_.files, env::join(cache_.path, kGapName), note);
+    std::ignore = space_->with_room(
+        [&] { return env::replace_file(env_.files, env::join(cache_.path, kGapName), note); });
   };
   return {.env = env_,
           .stores = stores_,
@@ -148,8 +156,9 @@ void Storage::start(std::unique_ptr<SharedLog> log, bool is_writer) {
   log_ = log.get();
   owned_log_ = std::move(log);
   const std::uint64_t bytes_max = options_.cache_bytes_max;
-  files_ = std::make_unique<SharedFiles>(env_, cache_.path, *objects_, *log_, is_writer,
+  files_ = std::make_unique<SharedFiles>(env_, cache_.path, *objects_, *log_, *space_, is_writer,
                                          bytes_max - bytes_max / kMirrorShare);
+  space_->start({[this] { return files_->evict_for_room(); }, [this] { return mirror_->evict(); }});
 }
 
 std::unique_ptr<backend::ReaderLeases> Storage::reader_leases() const {

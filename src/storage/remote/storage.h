@@ -34,6 +34,7 @@ class Storage {
   ~Storage();
 
   const CacheDirectory& cache() const { return cache_; }
+  const std::shared_ptr<CacheSpace>& space() const { return space_; }
   env::FileSystem& local_files() const { return env_.files; }
   store::ObjectStore& objects() const { return *objects_; }
   SharedFiles& files() const { return *files_; }
@@ -53,6 +54,7 @@ class Storage {
   std::shared_ptr<store::ObjectStore> objects_;
   StorageOptions options_;
   Lease candidate_;
+  std::shared_ptr<CacheSpace> space_;
   CacheDirectory cache_;
   std::unique_ptr<LogMirror> mirror_;
   std::unique_ptr<SharedLog> owned_log_;

@@ -107,7 +107,11 @@ Status SharedFiles::read_stored(const env::ExpectedFile& file, bool fills_cache)
     if (!fills_cache || !has_room || is_usable(*name, &file))
       return download(*name, &file, nullptr);
     const env::Lock lock(mutex_of(*name));
-    return is_usable(*name, &file) ? download(*name, &file, nullptr) : fetch(*name, &file);
+    if (!is_usable(*name, &file)) {
+      auto fetched = fetch(*name, &file);
+      if (fetched || fetched.error().code() != ErrorCode::no_space) return fetched;
+    }
+    return download(*name, &file, nullptr);
   }();
   if (stored && stored->sum.is_verified) {
     for (const std::string& root : cache_roots()) mark_last_copy(local_, root, *name, false);

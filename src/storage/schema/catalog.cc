@@ -320,7 +320,6 @@ std::string encode(const Catalog& catalog) {
 }
 
 std::string encode(const Catalog& catalog, const Catalog& previous) {
-  // A small schema does not raise the format of its graph.
   constexpr std::size_t kSmallTextBytes = 4096;
   if (previous.text_bytes() <= kSmallTextBytes || !differs_only_in_named(catalog, previous))
     return encode(catalog);

@@ -25,11 +25,14 @@ Member member_called(const NodeType& type, const std::string& name) {
 
 std::string problem_of_embed(const NamedDeclaration& index) {
   if (!index.computes_vectors())
-    return index.embed_model.empty() ? "" : "a model needs a text; also set `embed.source`";
+    return index.embed_model.empty() && !index.is_given
+               ? ""
+               : "a computed vector needs a text; also set `embed.source`";
   if (index.is_edge) return "only the vectors of nodes can be computed";
   if (index.dimensions == 0)
     return "a computed vector needs a size; set `vector.dimensions` to that of the model";
-  if (!is_storable_setting(index.embed_source) || !is_storable_setting(index.embed_model))
+  if (!is_storable_setting(index.embed_source) || !is_storable_setting(index.embed_model) ||
+      !is_storable_setting(index.recorded_model))
     return "the names of the text and the model must be UTF-8 without NUL";
   if (index.embed_source == index.properties.front())
     return "the vector would replace its text; index another property, such as embedding";
@@ -50,8 +53,9 @@ std::string problem_of_embed(const NamedDeclaration& index, const NodeType& type
   const Member text = member_called(type, index.embed_source);
   for (const std::string& label : index.labels) {
     const Embed* const other = type.embed_of(label, name);
-    if (other != nullptr && (other->text() != text || other->model != index.embed_model ||
-                             other->dimensions != index.dimensions))
+    if (other != nullptr &&
+        (other->text() != text || other->declared_model() != index.embed_model ||
+         other->dimensions != index.dimensions))
       return fmt::format("{}.{} is already computed in another way; keep one declaration", label,
                          name);
   }
@@ -63,6 +67,9 @@ void attach_embed(const std::shared_ptr<const NamedDeclaration>& index, NodeType
   const Member text = member_called(type, index->embed_source);
   Embed embed{vector.property, text.property, index->embed_model, index->dimensions,
               index,           vector.name,   text.name};
+  embed.is_given = index->is_given;
+  embed.is_recorded = embed.model.empty() && !index->recorded_model.empty();
+  if (embed.is_recorded) embed.model = index->recorded_model;
   if (type.embed_of(embed.property) != nullptr ||
       std::ranges::count(type.embeds, index, &Embed::index) > 0)
     return;

@@ -17,6 +17,7 @@
 #include "storage/schema/named_rules.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/printer.h"
+#include "storage/schema/vector_models.h"
 
 namespace braid::schema {
 namespace {
@@ -204,7 +205,8 @@ class TypeComparison {
     Annotations out = annotations_of(*type.record, property);
     const Embed* const embed = type.is_edge ? nullptr : type.node()->embed_of(property);
     if (embed != nullptr && embed->index == nullptr)
-      out["embed"] = embed_text(member_name(type, embed->text(), is_earlier), embed->model);
+      out["embed"] = embed_text(member_name(type, embed->text(), is_earlier),
+                                embed->declared_model(), embed->is_given);
     return out;
   }
 
@@ -275,7 +277,7 @@ void list_named_changes(const Schema& earlier, const Schema& later,
   for (std::size_t i = difference.kept; i < later.document().named.size(); ++i) {
     const NamedDeclaration& is = later.document().named[i];
     const NamedDeclaration* const was = earlier.named(is.name);
-    if (was != nullptr && *was == is) continue;
+    if (was != nullptr && without_record(*was) == without_record(is)) continue;
     const Kind otherwise = was != nullptr && was->restricts_rows() ? Kind::kRelax : Kind::kAlter;
     out.push_back({is.restricts_rows() ? Kind::kTighten : otherwise,
                    subject_of(is),
@@ -347,21 +349,6 @@ bool can_widen_key(const columnar::PropertyType& from, const columnar::PropertyT
   return can_widen(from, to) && keeps_key_text(from, to);
 }
 
-bool has_converted_property(const Schema& earlier, const Schema& later) {
-  if (earlier.shares_types_with(later)) return false;
-  return std::ranges::any_of(types_of(later), [&](TypeRef type) {
-    const RecordType* was = earlier.node_type(type->id);
-    if (was == nullptr) was = earlier.edge_type(type->id);
-    if (was == nullptr) return false;
-    const Pairing pairing = pair_properties(*was, *type.record);
-    for (std::size_t i = 0; i < pairing.size(); ++i) {
-      const std::optional<std::size_t> paired = pairing[i];
-      if (paired && !stores_alike(was->properties[*paired], type->properties[i])) return true;
-    }
-    return false;
-  });
-}
-
 Annotations annotations_of(const Notes& notes) {
   Annotations out;
   for (const auto& [name, text] :
@@ -396,11 +383,10 @@ Annotations annotations_of(const RecordType& type, std::size_t property) {
   return out;
 }
 
-std::string embed_text(const std::string& source, const std::string& model) {
-  if (model.empty()) return annotation_with("embed", source);
-  std::vector<NamedArgument> named(1);
-  named.front().name.text = "model";
-  named.front().value = model;
+std::string embed_text(const std::string& source, const std::string& model, bool is_given) {
+  std::vector<NamedArgument> named;
+  if (!model.empty()) named.push_back({{"model", {}}, model, {}});
+  if (is_given) named.push_back({{"given", {}}, true, {}});
   return annotation_with("embed", source, std::move(named));
 }
 

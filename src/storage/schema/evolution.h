@@ -49,18 +49,13 @@ bool can_widen(const columnar::PropertyType& from, const columnar::PropertyType&
 /// The same for a member of a key, whose rows must keep their ids.
 bool can_widen_key(const columnar::PropertyType& from, const columnar::PropertyType& to);
 
-/// Older readers would take such a property for one that was dropped and one that was added.
-inline constexpr std::uint32_t kWidenedFormat = 12;
-/// Whether a property has a new id and a type that stores its values differently.
-bool has_converted_property(const Schema& earlier, const Schema& later);
-
 /// Annotations as the schema language writes them, under keys that identify what they say:
 /// "description", "range", "check PATTERN". Keys, tuples and @embed are not included.
 using Annotations = std::map<std::string, std::string>;
 Annotations annotations_of(const Notes& notes);
 Annotations annotations_of(const RecordType& type, std::size_t property);
 /// "@embed(...)" for a vector that is computed from the property named `source`.
-std::string embed_text(const std::string& source, const std::string& model);
+std::string embed_text(const std::string& source, const std::string& model, bool is_given);
 /// "@card(1..3)"; empty if there is no limit.
 std::string cardinality_text(const Cardinality& cardinality);
 

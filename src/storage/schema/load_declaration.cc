@@ -266,14 +266,6 @@ bool describes_table(const NamedDeclaration* plan) {
   return plan != nullptr && (plan->clauses.empty() || !std::ranges::all_of(plan->clauses, is_note));
 }
 
-bool has_revisable_syntax(const NamedDeclaration& plan) {
-  constexpr std::size_t kEarlierClausesMax = 8'192;
-  return plan.clauses.size() > kEarlierClausesMax ||
-         std::ranges::any_of(plan.clauses, [](const LoadClause& clause) {
-           return form_of(clause)->use != Use::kRule;
-         });
-}
-
 std::string guess_word(columnar::PropertyType type) {
   type.nullable = false;
   return columnar::to_string(type);

@@ -53,8 +53,6 @@ std::vector<LoadClause> clauses_in_options(const LoadClause& options);
 bool is_note(const LoadClause& clause);
 /// False for null, and for a declaration that has only notes.
 bool describes_table(const NamedDeclaration* plan);
-/// Whether a reader of format 11 lacks one of its clauses.
-bool has_revisable_syntax(const NamedDeclaration& plan);
 
 enum class Guess : std::uint8_t { kNone, kType, kEmpty };
 /// A property is guessed while it is as inference has written it. `plan` may be null.

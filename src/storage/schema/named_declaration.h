@@ -91,9 +91,12 @@ struct NamedDeclaration {
   Metric metric = Metric::cosine;
   std::uint32_t dimensions = 0;
   /// Of a vector index that computes its vectors (Embed): the property with the text, and the
-  /// model, which is empty for the configured one.
+  /// model that is declared or else recorded. Both may be empty.
   std::string embed_source;
   std::string embed_model;
+  std::string recorded_model;
+  /// Embed::is_given.
+  bool is_given = false;
   /// Of Kind::merge.
   MergeRule rule = MergeRule::greatest;
   /// Of Kind::load.
@@ -115,7 +118,8 @@ struct NamedDeclaration {
            a.properties == b.properties && a.types == b.types && a.analyzer == b.analyzer &&
            a.metric == b.metric && a.dimensions == b.dimensions && a.rule == b.rule &&
            a.clauses == b.clauses && a.embed_source == b.embed_source &&
-           a.embed_model == b.embed_model;
+           a.embed_model == b.embed_model && a.recorded_model == b.recorded_model &&
+           a.is_given == b.is_given;
   }
 };
 

@@ -6,8 +6,10 @@
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
+#include "base/util/warnings.h"
 #include "storage/schema/named_rules.h"
 #include "storage/schema/named_syntax.h"
+#include "storage/schema/vector_models.h"
 
 namespace braid::schema {
 namespace {
@@ -58,7 +60,7 @@ std::vector<const NamedDeclaration*> possible_rivals(const Schema* base, const D
 }
 
 Status create_named(const Schema* base, Document& document, const NamedEdit& edit,
-                    std::vector<std::string>& warnings) {
+                    std::vector<Warning>& warnings) {
   const NamedDeclaration& wanted = edit.declaration;
   BRAID_TRY(check_named(wanted));
   const NamedDeclaration* found = nullptr;
@@ -76,8 +78,10 @@ Status create_named(const Schema* base, Document& document, const NamedEdit& edi
         edit.creates_range_index() ||
         (edit.is_conditional && (found->is_constraint() || !wanted.is_constraint()));
     if (!is_skipped) return already_declared(*found, wanted);
-    if (!edit.is_conditional || *found != wanted)
-      warnings.push_back(fmt::format("nothing was created: `{}` already exists", print(*found)));
+    if (!edit.is_conditional || without_record(*found) != wanted)
+      warnings.push_back(
+          base::note("already_declared",
+                     fmt::format("nothing was created: `{}` already exists", print(*found))));
     return Unit{};
   }
   if (rival != nullptr) return already_declared(*rival, wanted);
@@ -117,9 +121,9 @@ std::string generated_name(NamedDeclaration declaration) {
                      base::xxh3_128(print(declaration)).low >> 16U);
 }
 
-Result<std::vector<std::string>> apply_edits(const Schema& base, Document& document,
-                                             std::span<const NamedEdit> edits) {
-  std::vector<std::string> warnings;
+Result<std::vector<Warning>> apply_edits(const Schema& base, Document& document,
+                                         std::span<const NamedEdit> edits) {
+  std::vector<Warning> warnings;
   bool has_dropped = false;
   for (const NamedEdit& edit : edits) {
     has_dropped = has_dropped || edit.action != NamedEdit::Action::create;

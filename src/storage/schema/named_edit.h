@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "braid/result.h"
+#include "braid/warning.h"
 #include "storage/schema/schema.h"
 
 namespace braid::schema {
@@ -32,7 +33,7 @@ std::string generated_name(NamedDeclaration declaration);
 
 /// Returns warnings. Errors: `already_exists` and `not_found` {name, reason}; `type_error`.
 /// Requires: `document` is a copy of that of `base`.
-Result<std::vector<std::string>> apply_edits(const Schema& base, Document& document,
-                                             std::span<const NamedEdit> edits);
+Result<std::vector<Warning>> apply_edits(const Schema& base, Document& document,
+                                         std::span<const NamedEdit> edits);
 
 }  // namespace braid::schema

@@ -397,13 +397,6 @@ Result<Schema> Schema::with_named(std::span<const std::size_t> dropped,
   return out;
 }
 
-bool Schema::has_many_named() const {
-  constexpr std::size_t kEarlierLimit = 2'048;
-  return named_.size() > kEarlierLimit ||
-         named_members_ + (named_labels_ * (node_types_.size() + edge_types_->size())) >
-             kAttachedMembersMax;
-}
-
 std::vector<Member> members_of(const NamedDeclaration& declaration, const RecordType& type) {
   std::vector<Member> members;
   if (type.is_schemaless)

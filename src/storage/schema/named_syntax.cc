@@ -115,6 +115,15 @@ Status read_embed(TokenReader& tokens, NamedDeclaration& out) {
     out.embed_model = std::move(model.text);
   }
   BRAID_TRY(tokens.expect_symbol(")", "\")\""));
+  BRAID_ASSIGN(out.is_given, tokens.next_is(TokenKind::identifier, "given"));
+  if (out.is_given) BRAID_TRY(tokens.next());
+  BRAID_ASSIGN(const bool has_record, tokens.next_is(TokenKind::identifier, "recorded"));
+  if (!has_record) return Unit{};
+  BRAID_TRY(tokens.next());
+  BRAID_TRY(tokens.expect_symbol("(", "\"(\" and a model's name"));
+  BRAID_ASSIGN(Token recorded, read_quotable(tokens, "a model's name"));
+  out.recorded_model = std::move(recorded.text);
+  BRAID_TRY(tokens.expect_symbol(")", "\")\""));
   return Unit{};
 }
 
@@ -219,6 +228,9 @@ std::string print(const NamedDeclaration& declaration) {
     const std::string& model = declaration.embed_model;
     out += fmt::format(" embed({}{})", quoted_if_needed(declaration.embed_source),
                        model.empty() ? "" : ", " + string_literal(model));
+    if (declaration.is_given) out += " given";
+    if (!declaration.recorded_model.empty())
+      out += " recorded(" + string_literal(declaration.recorded_model) + ")";
   }
   return out;
 }

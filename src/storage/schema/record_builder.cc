@@ -378,7 +378,7 @@ Status RecordBuilder::add_embed(std::size_t property, const Annotation& annotati
   Embed embed;
   embed.property = property;
   embed.dimensions = type.vector_size;
-  BRAID_ASSIGN(embed.model, embed_model(annotation, place));
+  BRAID_TRY(read_embed_settings(annotation, place, embed));
   const auto found = by_name_.find(source);
   if (found == by_name_.end()) {
     // The type that implements the interface may have it.
@@ -406,17 +406,29 @@ Result<std::string> RecordBuilder::embed_source(const Annotation& annotation,
   return type_error(place, "@embed takes the name of a String property: @embed(\"text\")");
 }
 
-Result<std::string> RecordBuilder::embed_model(const Annotation& annotation,
-                                               const Place& place) const {
-  std::string model;
+Status RecordBuilder::read_embed_settings(const Annotation& annotation, const Place& place,
+                                          Embed& embed) const {
+  std::string recorded;
+  std::set<std::string_view> seen;
   for (const NamedArgument& named : annotation.named_arguments) {
-    const auto* text = std::get_if<std::string>(&named.value);
-    if (named.name.text != "model" || text == nullptr || text->empty() || !model.empty()) {
-      return type_error(place, "@embed takes, besides the property, only model = \"…\"");
+    const std::string& name = named.name.text;
+    const auto* const text = std::get_if<std::string>(&named.value);
+    const auto* const truth = std::get_if<bool>(&named.value);
+    const bool is_model =
+        (name == "model" || name == "recorded") && text != nullptr && !text->empty();
+    if (!seen.insert(name).second || !(is_model || (name == "given" && truth != nullptr))) {
+      return type_error(place,
+                        "@embed takes, besides the property, only model = \"…\" and given = true");
     }
-    model = *text;
+    if (is_model) {
+      (name == "model" ? embed.model : recorded) = *text;
+    } else {
+      embed.is_given = *truth;
+    }
   }
-  return model;
+  embed.is_recorded = embed.model.empty() && !recorded.empty();
+  if (embed.is_recorded) embed.model = std::move(recorded);
+  return Unit{};
 }
 
 }  // namespace braid::schema

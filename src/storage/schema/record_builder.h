@@ -83,7 +83,7 @@ class RecordBuilder {
   Status add_check(std::size_t property, const std::string& pattern, const Place& place);
   Status add_embed(std::size_t property, const Annotation& annotation);
   Result<std::string> embed_source(const Annotation& annotation, const Place& place) const;
-  Result<std::string> embed_model(const Annotation& annotation, const Place& place) const;
+  Status read_embed_settings(const Annotation& annotation, const Place& place, Embed& embed) const;
 
   Kind kind_;
   PatternCache& patterns_;

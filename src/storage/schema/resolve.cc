@@ -52,12 +52,6 @@ std::size_t estimated_table_bytes(EdgeDeclaration declaration) {
   return 4'096 + 32 * print(Document{.declarations = {std::move(declaration)}}).size();
 }
 
-bool has_json(const RecordType& type) {
-  return std::ranges::any_of(type.properties, [](const Property& property) {
-    return property.type.kind == columnar::ScalarKind::json;
-  });
-}
-
 }  // namespace
 
 /// Turns a document into a Schema: names first, then interfaces, then the rest.
@@ -162,9 +156,7 @@ Status Resolver::check_interface(const InterfaceDeclaration& declaration) {
   RecordBuilder builder(RecordBuilder::Kind::interface, patterns_);
   BRAID_TRY(builder.declare(declaration.properties));
   NodeType ignored;
-  BRAID_TRY(builder.finish({}, ignored, &ignored.embeds));
-  if (has_json(ignored)) schema_.needs_format_3_ = true;
-  return Unit{};
+  return builder.finish({}, ignored, &ignored.embeds);
 }
 
 Status Resolver::add_node(const NodeDeclaration& declaration) {
@@ -177,7 +169,6 @@ Status Resolver::add_node(const NodeDeclaration& declaration) {
   BRAID_TRY(add_interfaces(declaration, builder));
   for (const Name& name : declaration.interfaces) out.interfaces.push_back(name.text);
   BRAID_TRY(builder.finish(declaration.constraints, out, &out.embeds));
-  if (has_json(out)) schema_.needs_format_3_ = true;
   out.position = schema_.node_types_.size();
   schema_.node_types_.push_back(std::move(out));
   return Unit{};
@@ -210,7 +201,6 @@ Result<std::vector<std::size_t>> Resolver::endpoint(const Name& name) {
                                               "it; add \"implements {0}\" to a node type",
                                               name.text));
   }
-  schema_.needs_format_3_ = true;
   return found->second;
 }
 
@@ -258,7 +248,6 @@ Status Resolver::add_edge(const EdgeDeclaration& declaration, std::size_t index)
   RecordBuilder builder(RecordBuilder::Kind::edge, patterns_);
   BRAID_TRY(builder.declare(declaration.properties));
   BRAID_TRY(builder.finish(declaration.constraints, out, nullptr));
-  if (has_json(out) || declaration.endpoints.size() > 1) schema_.needs_format_3_ = true;
   if (out.is_keyed()) BRAID_TRY(check_tuple_determines_pair(declaration, "key", out.key, pairs));
   for (const std::vector<Member>& tuple : out.uniques) {
     BRAID_TRY(check_tuple_determines_pair(declaration, "unique", tuple, pairs));

@@ -30,16 +30,11 @@ class Schema {
   const Document& document() const { return document_; }
   /// Whether nodes and edges may have any labels, types and properties (schemaless.h).
   bool is_schemaless() const { return document_.is_schemaless; }
-  /// Whether the schema is schemaless, has a Json property, or has an edge type that names an
-  /// interface or several pairs. Only graphs of format 3 or later may hold such a schema.
-  bool needs_format_3() const { return needs_format_3_; }
   /// In the order declared.
   const base::PersistentList<NodeType>& node_types() const { return node_types_; }
   const std::vector<EdgeType>& edge_types() const { return *edge_types_; }
   /// True if one was made from the other, or both from a third, by with_named().
   bool shares_types_with(const Schema& other) const { return lookups_ == other.lookups_; }
-  /// Whether it has more named declarations than formats before 11 allow.
-  bool has_many_named() const;
 
   /// Without the named declarations at these ascending positions, and with `added` after the rest.
   /// It shares all that stays the same. Errors: `type_error`, `unsupported`, `resource_limit`.
@@ -97,7 +92,6 @@ class Schema {
   };
 
   Document document_;
-  bool needs_format_3_ = false;
   base::PersistentList<NodeType> node_types_;
   std::shared_ptr<std::vector<EdgeType>> edge_types_ = std::make_shared<std::vector<EdgeType>>();
   std::shared_ptr<const Lookups> lookups_ = std::make_shared<const Lookups>();

@@ -105,7 +105,7 @@ struct Embed {
   /// The columns of the vector and of the String. In a schemaless table, that of the properties.
   std::size_t property = 0;
   std::size_t source = 0;
-  /// Empty: the configured default.
+  /// Declared or recorded. Empty: the next vector records the configured one.
   std::string model;
   std::size_t dimensions = 0;
   /// Null for `@embed`. In a schemaless table, a node needs one of its labels.
@@ -113,7 +113,12 @@ struct Embed {
   /// The names within the column, in a schemaless table. Otherwise empty.
   std::string vector_field = {};
   std::string text_field = {};
+  /// A write has recorded the model, which the schema does not declare.
+  bool is_recorded = false;
+  /// A vector that a write gives together with its text is stored as it is.
+  bool is_given = false;
 
+  std::string declared_model() const { return is_recorded ? std::string() : model; }
   Member vector() const { return member_at(property, vector_field); }
   Member text() const { return member_at(source, text_field); }
 

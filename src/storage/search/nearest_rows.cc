@@ -23,6 +23,11 @@ void NearestRows::add(RowNumber row, const float* vector) {
   if (pending_.size() == kPendingMax) measure_pending();
 }
 
+void NearestRows::include(RowNumber row, const std::vector<float>& vector) {
+  waiting_.push_back({row, distance_(query_.data(), vector.data())});
+  included_.push_back(row);
+}
+
 void NearestRows::measure_pending() {
   const auto hits = std::span(waiting_).last(pending_.size());
   distance_.to_each(query_.data(), pending_,
@@ -114,7 +119,7 @@ Result<RowNumber> NearestRows::next(const MayGoOn& may_go_on) {
   if (hit) return hit->row;
   for (; next_null_ < rows_.end(); ++next_null_) {
     if (next_null_ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
-    if (!rows_.is_live(next_null_)) continue;
+    if (!rows_.is_live(next_null_) || std::ranges::binary_search(included_, next_null_)) continue;
     if (query_.empty()) return next_null_++;
     BRAID_ASSIGN(const bool is_null, vectors_.lacks_only_vector(next_null_));
     if (is_null) return next_null_++;

@@ -23,6 +23,9 @@ class NearestRows {
   NearestRows(const table::NumberedRows& rows, const Field& field, std::vector<float> query,
               VectorIndex index, std::uint64_t width = 0);
 
+  /// Gives a row that lacks a vector this one. Call it before next(), for ascending rows.
+  void include(RowNumber row, const std::vector<float>& vector);
+
   /// kNoRow after the last. Rows without a vector come after all others, unless they
   /// lack the labels of the field.
   Result<RowNumber> next(const MayGoOn& may_go_on);
@@ -54,6 +57,7 @@ class NearestRows {
   /// A heap with the nearest row on top.
   std::vector<Hit> waiting_;
   std::vector<const float*> pending_;
+  std::vector<RowNumber> included_;
   std::size_t taken_ = 0;
   /// How many rows may be taken before the search widens, and how often it has.
   std::size_t depth_ = 0;

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/search/segment_cache.h"
 
+#include <algorithm>
+
 #include "base/env/cache_memory.h"
 #include "base/util/hash.h"
+#include "storage/search/source_text.h"
 
 namespace braid::search {
 namespace {
@@ -203,6 +206,37 @@ Result<std::shared_ptr<const StoredVectors>> SegmentCache::stored_vectors(
     entries_.erase(key);
   }
   return cached<StoredVectors>(key, base, make);
+}
+
+Result<std::vector<RowNumber>> SegmentCache::rows_without_vector(const table::NumberedRows& rows,
+                                                                 const Field& vector,
+                                                                 const Field& text,
+                                                                 const MayGoOn& may_go_on) {
+  using Offsets = std::vector<std::uint32_t>;
+  const Base& base = rows.base();
+  std::vector<RowNumber> found;
+  for (std::size_t i = 0; i < base->fragments().size(); ++i) {
+    const auto make = [&]() -> Result<std::shared_ptr<const Offsets>> {
+      BRAID_ASSIGN(const auto present, vectors_of(base, i, vector, may_go_on));
+      return shared(rows_lacking_vectors(blocks_of(*base, i), *present, vector, text, may_go_on));
+    };
+    const Key key("lacking" + std::string(base::as_view(base->fragments()[i].pin->digest)),
+                  vector.identity + vector.dimensions + text.identity);
+    BRAID_ASSIGN(const auto offsets, cached<Offsets>(key, base, make));
+    for (const std::uint32_t offset : *offsets) {
+      const RowNumber row = base->first_of(i) + offset;
+      if (rows.is_live(row) && rows.delta(row) == nullptr) found.push_back(row);
+    }
+  }
+  std::size_t steps = 0;
+  for (const RowNumber row : rows.changed()) {
+    if (steps++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+    const table::RowImage* const image = rows.delta(row);
+    if (image != nullptr && rows.is_live(row) && lacks_vector(*image, vector, text))
+      found.push_back(row);
+  }
+  std::ranges::sort(found);
+  return found;
 }
 
 Result<VectorIndex> SegmentCache::vectors(const std::shared_ptr<const table::NumberedRows>& rows,

@@ -25,6 +25,11 @@ class SegmentCache {
   /// `field` has the length of the vectors. Uses graphs only if it is indexed.
   Result<VectorIndex> vectors(const std::shared_ptr<const table::NumberedRows>& rows,
                               const Field& field, const MayGoOn& may_go_on);
+  /// The live rows that have a value in `text` and none in `vector`, ascending. It reads each
+  /// fragment once for all searches, and looks at each unflushed row.
+  Result<std::vector<RowNumber>> rows_without_vector(const table::NumberedRows& rows,
+                                                     const Field& vector, const Field& text,
+                                                     const MayGoOn& may_go_on);
   /// Releases all cached text and files.
   void clear() BRAID_EXCLUDES(mutex_);
 

@@ -8,6 +8,7 @@
 #include <rocksdb/perf_level.h>
 #include <rocksdb/write_batch.h>
 
+#include "base/env/caching_file_system.h"
 #include "base/util/assert.h"
 #include "base/util/text_order.h"
 #include "storage/state/keys.h"
@@ -72,14 +73,17 @@ Error with_directory(const Error& error, std::string_view directory) {
 // RocksDB's handle and where it stands.
 struct RocksState::Database {
   enum class Access : std::uint8_t { kRead, kWrite };
-  Database(env::FileSystem& files, std::string_view path, const RocksOptions& options,
+  Database(env::FileSystem& file_system, std::string_view path, const RocksOptions& options,
            Access access)
-      : directory(path),
-        system_path(files.system_path(path)),
+      : owner(file_system),
+        directory(path),
+        system_path(file_system.system_path(path)),
         writable(access == Access::kWrite),
         cache_bytes(options.cache_bytes),
         settings(writable ? writer_options(options) : reader_options(options)) {}
 
+  /// RocksDB does not write through it, but it can make room on a full disk.
+  env::FileSystem& owner;
   const std::string directory;
   /// Of the same directory, for RocksDB.
   const std::string system_path;
@@ -272,18 +276,25 @@ Result<std::unique_ptr<RocksState>> RocksState::create(env::Env& env, std::strin
   }
 
   try_threads(env.workers);
-  auto database =
-      std::make_unique<Database>(env.files, directory, options, Database::Access::kWrite);
-  database->settings.create_if_missing = true;
-  database->settings.error_if_exists = true;
-  rocksdb::Status status = database->open();
-  rocksdb::WriteBatch batch;
-  if (status.ok()) status = batch.Put(kStampKey, stamp_value({.graph = graph}));
-  if (status.ok()) status = batch.Put(kAppliedKey, applied_value({}));
-  if (status.ok()) status = batch.Put(kCoveredKey, position_value({}));
-  if (status.ok()) status = database->db->Write(without_log(), &batch);
-  if (status.ok()) status = database->flush();
-  if (!status.ok()) return database->error(status);
+  std::unique_ptr<Database> database;
+  BRAID_TRY(env::with_room(env.files, [&]() -> Status {
+    if (database != nullptr) {  // an earlier attempt found no room
+      database.reset();
+      BRAID_TRY(destroy(env, directory));
+      BRAID_TRY(env::ensure_directory(env.files, directory));
+    }
+    database = std::make_unique<Database>(env.files, directory, options, Database::Access::kWrite);
+    database->settings.create_if_missing = true;
+    database->settings.error_if_exists = true;
+    rocksdb::Status status = database->open();
+    rocksdb::WriteBatch batch;
+    if (status.ok()) status = batch.Put(kStampKey, stamp_value({.graph = graph}));
+    if (status.ok()) status = batch.Put(kAppliedKey, applied_value({}));
+    if (status.ok()) status = batch.Put(kCoveredKey, position_value({}));
+    if (status.ok()) status = database->db->Write(without_log(), &batch);
+    if (status.ok()) status = database->flush();
+    return status.ok() ? Status(Unit{}) : database->error(status);
+  }));
   auto state = std::make_unique<RocksState>(Token{}, env, std::move(database), Applied{});
   state->filter_.mark_complete();  // S12: nothing is there yet
   return state;
@@ -311,7 +322,10 @@ Result<std::unique_ptr<RocksState>> RocksState::open(env::Env& env, std::string_
   try_threads(env.workers);
   auto database =
       std::make_unique<Database>(env.files, directory, options, Database::Access::kWrite);
-  if (const rocksdb::Status status = database->open(); !status.ok()) return database->error(status);
+  BRAID_TRY(env::with_room(env.files, [&database] {
+    const rocksdb::Status status = database->open();
+    return status.ok() ? Status(Unit{}) : database->error(status);
+  }));
   BRAID_ASSIGN(const Applied applied, database->check_stamp(graph));
   auto state = std::make_unique<RocksState>(Token{}, env, std::move(database), applied);
   state->filter_job_ =
@@ -410,12 +424,20 @@ Error RocksState::remember(const rocksdb::Status& status) {
   return *failure_;
 }
 
+template <class Write>
+Status RocksState::attempt(const Write& write) {
+  BRAID_TRY(recover_from_failure());
+  const rocksdb::Status status = write();
+  if (status.ok()) return Unit{};
+  const env::Lock lock(mutex_);
+  return remember(status);
+}
+
 Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& applied) {
   BRAID_TRY(database_->require_writable());
   const Position before = this->applied().position;
   const bool is_bulk = applied == this->applied() && applied != kLoading && !writes.empty();
   BRAID_ASSERT(applied.position > before || is_bulk || applied == kLoading);  // S2
-  BRAID_TRY(recover_from_failure());
   rocksdb::WriteBatch batch;
   rocksdb::Status status;
   for (const StateWrite* write : in_key_order(writes)) {
@@ -431,9 +453,10 @@ Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& a
   const Position added{applied.position.value - before.value};
   if (status.ok()) status = batch.Merge(kCoveredKey, position_value(added));  // S13
   rocksdb::SetPerfLevel(rocksdb::kDisable);  // of this thread: nobody reads what it would count
-  if (status.ok()) status = database_->write(batch);
+  if (!status.ok()) return database_->error(status);
+  BRAID_TRY(env::with_room(database_->owner,
+                           [&] { return attempt([&] { return database_->write(batch); }); }));
   const env::Lock lock(mutex_);
-  if (!status.ok()) return remember(status);
   applied_ = applied;
   database_->follows_bulk = is_bulk;
   return Unit{};
@@ -452,17 +475,14 @@ std::uint64_t RocksState::cached_bytes() const {
 
 Status RocksState::erase(const std::vector<std::string>& keys) {
   BRAID_TRY(database_->require_writable());
-  BRAID_TRY(recover_from_failure());
   rocksdb::WriteBatch batch;
   for (const std::string& key : keys) {
     BRAID_ASSERT(!is_meta_key(key));  // S1
     const rocksdb::Status status = batch.Delete(key);
     if (!status.ok()) return database_->error(status);
   }
-  const rocksdb::Status status = database_->write(batch);
-  if (status.ok()) return Unit{};
-  const env::Lock lock(mutex_);
-  return remember(status);
+  return env::with_room(database_->owner,
+                        [&] { return attempt([&] { return database_->write(batch); }); });
 }
 
 env::NextStep RocksState::fill_filter_step() {
@@ -538,20 +558,16 @@ Status RocksState::scan_uncached(std::string_view from, std::string_view prefix,
 
 Status RocksState::flush() {
   BRAID_TRY(database_->require_writable());
-  BRAID_TRY(recover_from_failure());
-  const rocksdb::Status status = database_->flush();
-  if (status.ok()) return Unit{};
-  const env::Lock lock(mutex_);
-  return remember(status);
+  return env::with_room(database_->owner,
+                        [this] { return attempt([this] { return database_->flush(); }); });
 }
 
 Status RocksState::purge() {
   BRAID_TRY(flush());
-  const rocksdb::Status status = purge_files(*database_->db);
+  Status purged = env::with_room(
+      database_->owner, [this] { return attempt([this] { return purge_files(*database_->db); }); });
   block_cache_of(database_->settings).EraseUnRefEntries();  // S14
-  if (status.ok()) return Unit{};
-  const env::Lock lock(mutex_);
-  return remember(status);
+  return purged;
 }
 
 Status RocksState::checkpoint(std::string_view directory) {
@@ -572,7 +588,8 @@ Status RocksState::close() {
   if (filter_job_ != nullptr) filter_job_->stop();
   database_->memory.reset();
   Status flushed = Unit{};
-  if (database_->writable) flushed = flush();
+  // It makes no room, because the state may outlive its file system.
+  if (database_->writable) flushed = attempt([this] { return database_->flush(); });
   const rocksdb::Status status = database_->db->Close();
   database_->db.reset();
   BRAID_TRY(std::move(flushed));

@@ -104,6 +104,9 @@ class RocksState final : public State {
 
  private:
   Status recover_from_failure() BRAID_EXCLUDES(mutex_);
+  /// Resumes after an earlier failure, and remembers that of `write`.
+  template <class Write>
+  Status attempt(const Write& write) BRAID_EXCLUDES(mutex_);
   Error remember(const rocksdb::Status& status) BRAID_REQUIRES(mutex_);
   /// After keys were added: what the filter has grown by is taken from the cache of blocks.
   void charge_filter() BRAID_EXCLUDES(mutex_);

@@ -21,8 +21,6 @@ namespace braid::table {
 inline constexpr std::size_t kBlobChunkBytes = std::size_t{1} << 20U;
 /// A fragment stores a larger Blob value as chunks.
 inline constexpr std::size_t kInlineBlobBytesMax = std::size_t{256} << 10U;
-/// The disk format that introduced chunks.
-inline constexpr std::uint32_t kBlobChunksFormat = 4;
 
 struct BlobManifest {
   /// The SHA-256 of all bytes.

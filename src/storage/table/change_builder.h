@@ -36,12 +36,21 @@ enum class WriteMode : std::uint8_t {
   replace,    ///< upsert of the whole row: omitted properties become null, and an edge can move
 };
 
-/// What a write could not do for computed vectors (embedded_vectors.h).
+/// The model of the first vector of a property, which the commit records.
+struct FirstModel {
+  TableId table;
+  /// An index into NodeType::embeds.
+  std::size_t embed = 0;
+  std::string model;
+  friend bool operator==(const FirstModel&, const FirstModel&) = default;
+};
+
+/// What a write leaves to be done for computed vectors (embedded_vectors.h).
 struct VectorGaps {
   /// Null for want of an endpoint.
   std::uint64_t missing = 0;
-  /// Left as they were, although they may belong to another text.
-  std::uint64_t stale = 0;
+  std::vector<FirstModel> models = {};
+  void add(const VectorGaps& more);
   friend bool operator==(const VectorGaps&, const VectorGaps&) = default;
 };
 

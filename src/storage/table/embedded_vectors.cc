@@ -12,9 +12,11 @@
 
 #include "base/util/error_reason.h"
 #include "base/util/references.h"
+#include "base/util/warnings.h"
 #include "base/value/document.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/schemaless.h"
+#include "storage/schema/vector_models.h"
 #include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
 
@@ -33,6 +35,11 @@ double as_printed(float number) {
 const Value& no_value() {
   static const Value kNull;
   return kNull;
+}
+
+bool has_same_member(const RowImage& one, const RowImage& other, const schema::Member& member) {
+  return columnar::same_value(value_of_member(one.values, member),
+                              value_of_member(other.values, member));
 }
 
 class VectorAssigner {
@@ -126,33 +133,100 @@ class VectorAssigner {
     });
   }
 
+  /// That of the schema, or else that of the write's first vector.
+  const std::string& model_of(const schema::Embed& embed) const {
+    for (const FirstModel& first : gaps_.models) {
+      if (first.table == type_.id && &type_.embeds[first.embed] == &embed) return first.model;
+    }
+    return embed.model;
+  }
+
+  enum class Trust : std::uint8_t { kNone, kVouched, kOtherModel };
+
+  /// Whether a vector that the write gives is known to belong to the text.
+  Trust trust_in(const schema::Embed& embed, const std::string& text, const Value& given,
+                 bool is_outdated) {
+    const auto model = vectors_ != nullptr ? vectors_->stamped_model(text, given) : std::nullopt;
+    const std::string& own = model_of(embed);
+    const bool fits = model && (*model == own || model->empty() || own.empty());
+    if (fits) note_model(type_, embed, *model, gaps_);
+    if (fits || (vectors_ != nullptr && vectors_->vouches_for_all())) return Trust::kVouched;
+    if (model) return Trust::kOtherModel;
+    return embed.is_given && !is_outdated ? Trust::kVouched : Trust::kNone;
+  }
+
   Status settle(const schema::Embed& embed) {
     const Value& old_text = stored(embed.text());
     const Value& old_vector = stored(embed.vector());
     const Value* const new_text = assigned(embed.text());
     const Value& text = new_text != nullptr ? *new_text : old_text;
     const bool is_same_text = columnar::same_value(text, old_text);
-    const Value* const given = assigned(embed.vector(), true);
-    if (given != nullptr && !given->is_null()) {
-      // A client may have changed the types of the numbers, as JSON does.
-      if (!is_same_text && !old_text.is_null() && !old_vector.is_null() &&
-          floats_in(*given) == floats_in(old_vector))
-        ++gaps_.stale;
+    const bool is_newly_declared = !was_computed(embed);
+    const Value* given = assigned(embed.vector(), true);
+    if (given != nullptr && given->is_null()) given = nullptr;
+    // A client may have changed the types of the numbers, as JSON does.
+    const bool is_outdated = given != nullptr && !is_same_text && !old_text.is_null() &&
+                             !old_vector.is_null() && floats_in(*given) == floats_in(old_vector);
+    const std::string* const characters = embeddable_text(text);
+    if (given != nullptr) {
+      if (characters == nullptr) return is_outdated ? set(embed, {}) : Unit{};
+      const Trust trust = trust_in(embed, *characters, *given, is_outdated);
+      if (trust == Trust::kVouched) return Unit{};
+      if (trust == Trust::kNone && is_same_text && !is_newly_declared) return Unit{};
+    } else if (new_text == nullptr && (!is_newly_declared || text.is_null())) {
       return Unit{};
     }
-    const bool is_newly_declared = !was_computed(embed);
-    if (new_text == nullptr && (!is_newly_declared || text.is_null())) return Unit{};
     reads_stored_ = reads_stored_ || new_text == nullptr;
     const bool has_vector = is_same_text && !text.is_null() && !old_vector.is_null();
-    if (has_vector && !is_newly_declared) return set(embed, old_vector);
-    if (embeddable_text(text) == nullptr) return set(embed, {});
+    const bool is_vouched = embed.is_given || (vectors_ != nullptr && vectors_->vouches_for_all());
+    if (has_vector && (!is_newly_declared || is_vouched)) return set(embed, old_vector);
+    if (characters == nullptr) return set(embed, {});
+    const bool is_own =
+        given != nullptr && !(has_vector && floats_in(*given) == floats_in(old_vector));
+    return compute(embed, text, is_own && !(is_outdated && embed.is_given));
+  }
+
+  /// `replaces_given`: null would lose a vector that only the client has.
+  Status compute(const schema::Embed& embed, const Value& text, bool replaces_given) {
+    schema::Embed bound = embed;
+    // A stamp of the same load may have brought another model than the configured one.
+    if (embed.model.empty() && vectors_ != nullptr && model_of(embed) != vectors_->default_model())
+      bound.model = model_of(embed);
     Result<Value> computed = vectors_ == nullptr ? Result<Value>(Value())
-                                                 : embedded_vector(type_, embed, text, *vectors_);
+                                                 : embedded_vector(type_, bound, text, *vectors_);
     if (!computed) return with_refused_row(computed.error(), type_, embed, id());
-    if (!computed->is_null()) return set(embed, *std::move(computed));
-    // The text of a node that gains a label may have changed since its vector was written.
-    ++(has_vector ? gaps_.stale : gaps_.missing);
-    return set(embed, has_vector ? old_vector : Value());
+    if (!computed->is_null()) {
+      if (model_of(embed).empty()) note_model(type_, embed, vectors_->default_model(), gaps_);
+      return set(embed, *std::move(computed));
+    }
+    if (!replaces_given) {
+      ++gaps_.missing;
+      return set(embed, {});
+    }
+    if (write_.stored == nullptr) return unverified(embed);
+    BRAID_ASSIGN(Value known, embedded_vector(type_, embed, text, *write_.stored));
+    // Another vector for the same text is the client's own, which must not be dropped.
+    const Value* const given = written(embed.vector());
+    if (known.is_null() || floats_in(known) != floats_in(*given)) return unverified(embed);
+    return Unit{};
+  }
+
+  Error unverified(const schema::Embed& embed) const {
+    const std::string& label = constrained_name(type_, embed.index.get());
+    const std::string row = id();
+    const std::string& name =
+        type_.is_schemaless ? embed.vector_field : type_.properties[embed.property].name;
+    const Error error =
+        Error(ErrorCode::bad_request,
+              fmt::format("the vector {} of {} may belong to another text or model, and no "
+                          "embedding endpoint is configured to compute it",
+                          name, row.empty() ? "a new " + label : label + " \"" + row + '"'))
+            .with("type", label)
+            .with("field", name)
+            .with("remedy",
+                  "omit the vector, or set BRAID_EMBED_URL; if the vectors belong to their texts, "
+                  "specify <given_vectors>"_refs);
+    return row.empty() ? error : error.with("id", row);
   }
 
   Status set(const schema::Embed& embed, Value vector) {
@@ -290,39 +364,59 @@ Result<bool> assign_embedded_vectors(const NodeWrite& write, VectorSource* vecto
   return VectorAssigner(write, vectors, gaps).run();
 }
 
-void match_vectors_to_texts(const schema::NodeType& type, const RowImage& earlier,
-                            const RowImage* donor, RowImage& row) {
+void VectorGaps::add(const VectorGaps& more) {
+  missing += more.missing;
+  for (const FirstModel& first : more.models) {
+    if (std::ranges::count(models, first) == 0) models.push_back(first);
+  }
+}
+
+void note_model(const schema::NodeType& type, const schema::Embed& embed, std::string model,
+                VectorGaps& gaps) {
+  if (!embed.model.empty() || model.empty()) return;
+  const auto position = static_cast<std::size_t>(&embed - type.embeds.data());
+  gaps.add({.models = {{type.id, position, std::move(model)}}});
+}
+
+void follow_texts(const schema::NodeType& type, std::span<const RowImage* const> versions,
+                  RowImage& row) {
   for (const schema::Embed* const embed : embeds_of(type, row)) {
-    const auto agrees = [&](const RowImage& other, const schema::Member& member) {
-      return columnar::same_value(value_of_member(other.values, member),
-                                  value_of_member(row.values, member));
-    };
-    const bool keeps_text = agrees(earlier, embed->text());
-    if (keeps_text && (donor == nullptr || agrees(earlier, embed->vector()))) continue;
-    const RowImage* owner = keeps_text ? &earlier : nullptr;
-    if (donor != nullptr && agrees(*donor, embed->text())) owner = donor;
-    assign_member(row.values, embed->vector(),
-                  owner != nullptr ? value_of_member(owner->values, embed->vector()) : no_value());
+    const Value* chosen = nullptr;
+    for (const RowImage* const version : versions) {
+      if (version == nullptr || !has_same_member(*version, row, embed->text()) ||
+          std::ranges::count(embeds_of(type, *version), embed) == 0)
+        continue;
+      if (chosen == nullptr || has_same_member(*version, row, embed->vector()))
+        chosen = &value_of_member(version->values, embed->vector());
+    }
+    assign_member(row.values, embed->vector(), chosen != nullptr ? *chosen : no_value());
+  }
+}
+
+void clear_foreign_vectors(const schema::NodeType& earlier, const schema::Pairing& columns,
+                           const schema::NodeType& type, const RowImage* base, RowImage& row) {
+  if (&earlier == &type || type.embeds.empty()) return;
+  const Embeds own = embeds_of(earlier, row);
+  for (const schema::Embed* const embed : embeds_of(type, row)) {
+    const schema::Embed* const was = schema::embed_of_same_vector(own, columns, *embed);
+    const bool is_foreign = was != nullptr
+                                ? !schema::computes_alike(*was, columns, *embed)
+                                : base != nullptr && !has_same_member(*base, row, embed->text()) &&
+                                      has_same_member(*base, row, embed->vector());
+    if (is_foreign) assign_member(row.values, embed->vector(), no_value());
   }
 }
 
 std::string missing_vectors_warning(std::uint64_t count) {
-  return base::plain(fmt::format(
-      "{} not computed, because no embedding endpoint is configured, and a vector search omits a "
-      "node without one; set BRAID_EMBED_URL and run <@embed>"_refs,
-      count == 1 ? "1 vector was" : fmt::format("{} vectors were", count)));
+  return base::plain(
+      fmt::format("{} not computed, because no embedding endpoint is configured; "
+                  "set BRAID_EMBED_URL and run <@embed>"_refs,
+                  count == 1 ? "1 vector was" : fmt::format("{} vectors were", count)));
 }
 
-std::string stale_vectors_warning(std::uint64_t count) {
-  return base::plain(fmt::format(
-      "{} kept although the text or label changed, and may be stale; omit the old vector from such "
-      "a write, or set BRAID_EMBED_URL and run <@embed <all>>"_refs,
-      count == 1 ? "1 vector was" : fmt::format("{} vectors were", count)));
-}
-
-void add_vector_warnings(const VectorGaps& gaps, std::vector<std::string>& warnings) {
-  if (gaps.missing > 0) warnings.push_back(missing_vectors_warning(gaps.missing));
-  if (gaps.stale > 0) warnings.push_back(stale_vectors_warning(gaps.stale));
+void add_vector_warnings(const VectorGaps& gaps, std::vector<Warning>& warnings) {
+  if (gaps.missing > 0)
+    warnings.push_back(base::note("missing_vectors", missing_vectors_warning(gaps.missing)));
 }
 
 }  // namespace braid::table

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which computed vectors (schema::Embed) a write must set. Every write path uses this rule:
-// a vector stays as long as its text does, and is computed or cleared when the text changes.
+// a vector stays as long as its text does, and is computed or cleared when the text changes. Each
+// stored vector therefore belongs to the text beside it, and to the model in the schema.
 // Threads: one for each VectorSource.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -13,6 +15,8 @@
 #include <vector>
 
 #include "braid/result.h"
+#include "braid/warning.h"
+#include "storage/schema/evolution.h"
 #include "storage/schema/types.h"
 #include "storage/table/change_builder.h"
 #include "storage/table/change_set.h"
@@ -29,6 +33,15 @@ class VectorSource {
                                           std::size_t dimensions) = 0;
   /// Counts the memory that a vector takes in a row beyond its floats.
   virtual void count_bytes(std::uint64_t /*bytes*/) {}
+  /// The model that vector_of() uses if it is given none. Empty if that is unknown.
+  virtual std::string default_model() const { return {}; }
+  /// WriteOptions::given_vectors.
+  virtual bool vouches_for_all() const { return false; }
+  /// The model, if the input has a stamp (vector_stamps.h) of this text and vector.
+  virtual std::optional<std::string> stamped_model(std::string_view /*text*/,
+                                                   const Value& /*vector*/) {
+    return std::nullopt;
+  }
 };
 
 using Assignments = std::vector<std::pair<std::size_t, Value>>;
@@ -69,22 +82,34 @@ struct NodeWrite {
   std::vector<std::pair<std::string_view, Value>>* members = nullptr;
   /// Unless null, the properties that the client has set.
   const std::vector<std::string>* named = nullptr;
+  /// Unless null, it is asked for a given vector that nothing vouches for and nothing can compute.
+  VectorSource* stored = nullptr;
 };
 
 /// Adds the vectors that the write must set or clear to `write.members` or `write.assigned`. A
-/// vector that the write gives is left as it is. `vectors` may be null. Returns whether the outcome
+/// vector that the write gives with a new text is replaced unless something vouches for it;
+/// `bad_request` if that is not possible. `vectors` may be null. Returns whether the outcome
 /// depends on stored values that the write does not replace.
 Result<bool> assign_embedded_vectors(const NodeWrite& write, VectorSource* vectors,
                                      VectorGaps& gaps);
 
-/// For a row that was `earlier`, and has taken single values from `donor`, or from elsewhere if
-/// that is null. It ends with the vector that one of the two has for its text, or with none.
-void match_vectors_to_texts(const schema::NodeType& type, const RowImage& earlier,
-                            const RowImage* donor, RowImage& row);
+/// Notes the model of a vector, unless the schema has one. `embed` is a member of `type.embeds`.
+void note_model(const schema::NodeType& type, const schema::Embed& embed, std::string model,
+                VectorGaps& gaps);
+
+/// For a row that is combined from `versions`, which may include null. Each vector becomes one that
+/// a version has for the row's text: preferably the present one, and null if there is none.
+void follow_texts(const schema::NodeType& type, std::span<const RowImage* const> versions,
+                  RowImage& row);
+
+/// For a row that was written under `earlier`, and has been converted to `type` by `columns`.
+/// Clears the vectors of another text property or model. Of those that `earlier` does not compute,
+/// it clears the ones that `base`, if not null, has beside another text.
+void clear_foreign_vectors(const schema::NodeType& earlier, const schema::Pairing& columns,
+                           const schema::NodeType& type, const RowImage* base, RowImage& row);
 
 /// What a client is told of the gaps, with the remedy.
 std::string missing_vectors_warning(std::uint64_t count);
-std::string stale_vectors_warning(std::uint64_t count);
-void add_vector_warnings(const VectorGaps& gaps, std::vector<std::string>& warnings);
+void add_vector_warnings(const VectorGaps& gaps, std::vector<Warning>& warnings);
 
 }  // namespace braid::table

@@ -96,15 +96,6 @@ struct FragmentOptions {
   std::uint64_t file_bytes = 0;
 };
 
-/// The disk format that a packed fragment needs.
-inline constexpr std::uint32_t kPackedFormat = 5;
-/// The same for a schemaless table, whose common properties are then stored as columns.
-inline constexpr std::uint32_t kShreddedFormat = 14;
-
-/// The disk format that FragmentOptions::with_compact_vectors needs if has_nullable_vector().
-inline constexpr std::uint32_t kCompactVectorsFormat = 4;
-bool has_nullable_vector(const schema::RecordType& type);
-
 /// An edge of a fragment without its properties. The text stays as long as the fragment, or,
 /// if that is packed, until the next edge is read.
 struct FragmentEdge {
@@ -156,7 +147,6 @@ class FragmentWriter {
   bool is_full() const { return is_full_; }
   /// Valid after finish().
   bool is_packed() const { return is_packed_; }
-  bool has_point() const { return has_point_; }
 
   FragmentWriter(Token, columnar::arrow::Sink& sink, const schema::RecordType& type, bool is_edge,
                  const FragmentOptions& options);
@@ -191,7 +181,6 @@ class FragmentWriter {
   std::size_t batches_ = 0;
   bool is_full_ = false;
   bool is_packed_ = false;
-  bool has_point_ = false;
   /// The row counts and column sizes of the packed batches.
   std::string directory_;
   std::unique_ptr<StatisticsBuilder> statistics_;

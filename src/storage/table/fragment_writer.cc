@@ -65,10 +65,6 @@ std::optional<std::size_t> text_bytes_in(const arrow::ArrayBuilder& builder) {
 
 }  // namespace
 
-bool has_nullable_vector(const schema::RecordType& type) {
-  return std::ranges::any_of(type.properties, is_nullable_vector);
-}
-
 arrow::DataType compact_vector_type() {
   return arrow::DataType::list({.name = "item", .type = arrow::TypeId::f32, .nullable = false});
 }
@@ -250,11 +246,6 @@ Status FragmentWriter::write_batch() {
   std::vector<arrow::ArrayPointer> columns;
   for (const auto& builder : builders_) columns.push_back(builder->finish());
   if (statistics_ != nullptr) statistics_->add(columns);
-  for (std::size_t row = 0; type_.is_schemaless && !has_point_ && row < batch_rows_; ++row) {
-    const arrow::Array& documents =
-        *columns[leading_columns(is_edge_) + schema::kPropertiesProperty];
-    has_point_ = columnar::encoded_document_contains_point(documents.bytes(row));
-  }
   if (batches_++ == 0) {
     is_packed_ =
         (batch_rows_ >= options_.packed_rows_min || raw_bytes_ >= options_.packed_bytes_min) &&

@@ -17,9 +17,6 @@
 
 namespace braid::table {
 
-/// The disk format that a record with KeptKeys needs.
-inline constexpr std::uint32_t kKeptKeysFormat = 14;
-
 /// Sets RowChange::kept of an update of a schemaless row, which must not change afterwards.
 /// `before` is the row that it replaces.
 void note_kept_keys(const RowImage& before, RowChange& change);

@@ -116,9 +116,6 @@ struct Floor {
   friend bool operator==(const Floor&, const Floor&) = default;
 };
 
-/// The format of a graph that has a gap, or a fold or floor of a deleted branch.
-inline constexpr std::uint32_t kGapsFormat = 7;
-
 /// The expired versions of a table between two positions. The fold at `until` replaces the rows
 /// that were written after `after`. If `after` is 0, `until` is the table's floor.
 struct Gap {

@@ -20,9 +20,6 @@
 
 namespace braid::table {
 
-/// The format of a graph that has a mark.
-inline constexpr std::uint32_t kMarksFormat = 12;
-
 /// A commit, by the branch on which it was made.
 struct CommitPlace {
   BranchIncarnation branch = {};

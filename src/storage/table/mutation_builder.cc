@@ -18,6 +18,7 @@
 #include "storage/table/kept_keys.h"
 #include "storage/table/numbered_rows.h"
 #include "storage/table/row_filter.h"
+#include "storage/table/stored_vectors.h"
 
 namespace braid::table {
 namespace {
@@ -159,6 +160,17 @@ const schema::NodeType* MutationBuilder::embedding_type(TableId table) const {
   return type == nullptr || type->embeds.empty() ? nullptr : type;
 }
 
+Status MutationBuilder::assign_vectors(NodeWrite write) {
+  constexpr std::uint64_t kPlacesBytesMax = std::uint64_t{64} << 20;
+  if (stored_vectors_ == nullptr) {
+    const auto poll = [own = poll_]() -> Status { return own ? own() : Unit{}; };
+    stored_vectors_ = std::make_shared<StoredVectors>(image_, kPlacesBytesMax, poll);
+  }
+  write.stored = stored_vectors_.get();
+  BRAID_TRY(assign_embedded_vectors(write, vectors_, counts_.vector_gaps));
+  return Unit{};
+}
+
 Status MutationBuilder::insert(const RowWrite& row) {
   RowWrite write = row;
   if (row.is_edge) resolve_endpoint_keys(image_.schema(), write, {});
@@ -214,8 +226,7 @@ Status MutationBuilder::put(Table& table, Row found, RowWrite& write, RowImage& 
     // make_row() has taken these.
     write.fresh_id = made.id;
     for (auto& [index, value] : write.assigned) value = made.values[index];
-    BRAID_TRY(assign_embedded_vectors({*node, found.now ? &*found.now : nullptr, write.assigned},
-                                      vectors_, counts_.vector_gaps));
+    BRAID_TRY(assign_vectors({*node, found.now ? &*found.now : nullptr, write.assigned}));
     BRAID_TRY(make_row(write, made));
   }
   if (found.now) {

@@ -31,6 +31,7 @@
 
 namespace braid::table {
 
+struct NodeWrite;
 class NumberedRows;
 class VectorSource;
 
@@ -167,6 +168,7 @@ class MutationBuilder {
 
   Table& table_of(TableId table);
   Status step();
+  Status assign_vectors(NodeWrite write);
   static Row row_at(Table& table, std::size_t position);
   Result<std::optional<StoredRow>> stored_row(const Table& table, std::string_view id) const;
   /// The row if a statement has looked at it.
@@ -212,6 +214,8 @@ class MutationBuilder {
 
   const Image& image_;
   VectorSource* vectors_;
+  /// Those of the image. Null until assign_vectors() is first called.
+  std::shared_ptr<VectorSource> stored_vectors_;
   std::map<TableId, Table> tables_;
   std::set<TableId> tables_read_;
   Footprint footprint_;

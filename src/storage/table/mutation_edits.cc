@@ -101,9 +101,8 @@ Status MutationBuilder::update(TableId table_id, std::string_view id,
   std::vector<std::pair<std::size_t, Value>> with_vectors;
   if (const schema::NodeType* const node = embedding_type(table_id)) {
     with_vectors = assigned;
-    BRAID_TRY(assign_embedded_vectors(
-        {.type = *node, .before = &*row.now, .assigned = with_vectors, .named = named}, vectors_,
-        counts_.vector_gaps));
+    BRAID_TRY(assign_vectors(
+        {.type = *node, .before = &*row.now, .assigned = with_vectors, .named = named}));
   }
   for (const auto& [index, value] : with_vectors.empty() ? assigned : with_vectors) {
     BRAID_TRY(check_update(type, *row.now, index, value));
@@ -115,9 +114,10 @@ Status MutationBuilder::update(TableId table_id, std::string_view id,
 Result<bool> MutationBuilder::edit_values(const Table& table, RowImage& row, Edit& changes) {
   const schema::RecordType& type = *table.type;
   if (const schema::NodeType* const node = embedding_type(type.id)) {
-    BRAID_TRY(assign_embedded_vectors(
-        {.type = *node, .before = &row, .assigned = changes.assigned, .members = &changes.members},
-        vectors_, counts_.vector_gaps));
+    BRAID_TRY(assign_vectors({.type = *node,
+                              .before = &row,
+                              .assigned = changes.assigned,
+                              .members = &changes.members}));
   }
   bool is_changed = false;
   for (auto& [index, value] : changes.assigned) {

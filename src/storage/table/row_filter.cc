@@ -135,6 +135,14 @@ void VisibilityReads::append_to(Footprint& footprint, BranchIncarnation branch) 
 Status check_row_security(const Image& image, const RowRef& row) {
   if (!image.may_hide(row.type.id) || row.change.kind == ChangeKind::remove) return Unit{};
   const RowImage& written = row.change.row;
+  const auto taken = [&] {
+    return row_error(ErrorCode::key_conflict, cited_row(row.type, written.id) + " exists already",
+                     row.type, row.ordinal, written.id);
+  };
+  if (row.change.kind == ChangeKind::insert && image.filter()->has_rules(row.type.id)) {
+    BRAID_ASSIGN(const bool is_withheld, image.filter()->withholds(image, row.type.id, written.id));
+    if (is_withheld) return taken();
+  }
   const RowFilter::Row tested{&written};
   BRAID_ASSIGN(const auto passed, image.filter()->test(image, row.type.id, {&tested, 1}));
   if (!passed.front()) {
@@ -146,9 +154,7 @@ Status check_row_security(const Image& image, const RowRef& row) {
   }
   if (row.change.kind != ChangeKind::insert) return Unit{};
   BRAID_ASSIGN(const bool is_taken, image.hides(row.type.id, written.id));
-  if (!is_taken) return Unit{};
-  return row_error(ErrorCode::key_conflict, cited_row(row.type, written.id) + " exists already",
-                   row.type, row.ordinal, written.id);
+  return is_taken ? Status(taken()) : Unit{};
 }
 
 std::string newly_ruled_labels(const Image& image, TableId table, const RowImage* before,

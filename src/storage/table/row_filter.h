@@ -17,12 +17,16 @@
 #include "storage/table/marks.h"
 #include "storage/table/row_numbers.h"
 
+namespace braid::base {
+class Budget;
+}  // namespace braid::base
+
 namespace braid::table {
 
 struct ChangeSet;
 struct RowRef;
 
-class RowFilter {
+class RowFilter : public std::enable_shared_from_this<RowFilter> {
  public:
   /// A decoded row, or a position in a batch of a fragment.
   struct Row {
@@ -43,6 +47,22 @@ class RowFilter {
   virtual Result<RowBits> test_fragments(const Image& image, TableId table,
                                          const std::shared_ptr<const FragmentRows>& rows,
                                          const MayGoOn& may_go_on) const = 0;
+
+  /// The filter for the image of the commit at `head`. It also rejects the ids of the *withheld*
+  /// rows, whose latest version is hidden (engine/core/row_security/withheld_rows.h). If they
+  /// cannot be found within the budget, which may be null, its tests fail.
+  virtual std::shared_ptr<const RowFilter> for_image(
+      const Image& /*image*/, Position /*head*/,
+      const std::shared_ptr<base::Budget>& /*budget*/) const {
+    return shared_from_this();
+  }
+  /// Whether a row that is inserted into the image with this id would be withheld.
+  virtual Result<bool> withholds(const Image& /*image*/, TableId /*table*/,
+                                 std::string_view /*id*/) const {
+    return false;
+  }
+  /// No row that this filter withholds was hidden by a later commit. 0 if there is none.
+  virtual Position last_withheld() const { return {}; }
 };
 
 /// The rows whose visibility a transaction has tested. They belong to its read set: a concurrent
@@ -61,7 +81,7 @@ class VisibilityReads {
 };
 
 /// `denied` if the writer could not see the row that it writes; `key_conflict` if a hidden row has
-/// the id of an inserted one.
+/// the id of an inserted one, here or on `main`.
 Status check_row_security(const Image& image, const RowRef& row);
 
 /// The detail of the mark kRuled for a write of a row: its new labels that have rules. Empty if no

@@ -66,8 +66,6 @@ class DomainHandler {
   virtual std::string_view name() const = 0;
   /// The durability domain that batches record for its operations.
   virtual Domain durability_domain() const = 0;
-  /// The disk format that introduced the domain. The graph is raised to it on the first write.
-  virtual std::uint32_t format() const { return 2; }
 
   /// Checks an operation without reading any data. Runs on the caller's thread.
   virtual Status validate(const DomainRequest& request) const = 0;

@@ -19,7 +19,6 @@
 
 namespace braid::commit {
 
-inline constexpr std::uint32_t kErasureFormat = 6;
 /// The state store's entry for table::Layers::erased_at().
 inline constexpr std::string_view kErasureKey = "y";
 

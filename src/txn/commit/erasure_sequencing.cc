@@ -57,7 +57,6 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Erasur
   note_last();
   if (last() != request.based_on)
     return Error(ErrorCode::busy, "the graph changed during the erasure; try again");
-  require_format(kErasureFormat);
   heads_.layers = request.layers;
   writes_.insert(writes_.end(), request.writes.begin(), request.writes.end());
   std::optional<Verdict> verdict;

@@ -10,9 +10,7 @@
 #include "base/util/assert.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
-#include "storage/table/kept_keys.h"
 #include "txn/commit/branch_change.h"
-#include "txn/commit/change_format.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/fences.h"
 #include "txn/commit/hold.h"
@@ -111,10 +109,6 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(PreparedChan
   return std::optional(std::move(verdict));
 }
 
-void GroupDecision::require_format(std::uint32_t format) {
-  format_needed_ = std::max(format_needed_, format);
-}
-
 PendingState GroupDecision::domain_state() const {
   return domain_state_.value_or(PendingState(root_->overlay, root_->state));
 }
@@ -169,23 +163,6 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Layers
         .with("expected", text(basis))
         .with("actual", text(now));
   }
-  for (const table::Floor& floor : request.change.floors) {
-    if (floor.after != Position{} || heads_.branches.find(floor.branch) == nullptr)
-      require_format(table::kGapsFormat);
-  }
-  for (const auto& fold : request.change.folds) {
-    if (heads_.branches.find(fold->branch) == nullptr) {
-      require_format(table::kGapsFormat);
-      continue;
-    }
-    // Older formats have no fold before another one, and none of a dropped table.
-    const auto last = LayersRequest::basis_of(*heads_.layers, fold->table, fold->branch).fold;
-    const schema::Schema& schema =
-        heads_.catalogs->schema_at(heads_.branches.find(fold->branch)->catalog);
-    if ((last != nullptr && last->up_to > fold->up_to) ||
-        table::type_of(schema, fold->table) == nullptr)
-      require_format(6);
-  }
   log::RecordDraft draft = make_layers_change(request.change, parts_.env.random);
   if (!fits(draft)) return std::optional<Verdict>();
   // It changes no content: nothing is noted but that what is older cannot be told any more.
@@ -225,10 +202,8 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(BranchReques
   log::RecordDraft draft = make_branch_changed(request.batch, request.change, parts_.env.random);
   append_marks(request.marks, draft, parts_.env.random);
   if (!fits(draft)) return std::optional<Verdict>();
-  if (!request.marks.empty()) require_format(table::kMarksFormat);
   const std::size_t writes_before = writes_.size();
   BRAID_TRY(advance_branches(heads_, request, position, writes_));
-  if (manifest::is_hidden(branch.name)) require_format(2);
   recent_.add(position, std::span(writes_).subspan(writes_before), {});  // the key: C8
   return std::optional(add_bare(std::move(draft), &request.batch));
 }
@@ -247,21 +222,15 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Intent
   if (!fits(request.draft)) return std::optional<Verdict>();
   const base::Digest batch_id = request.batch == nullptr ? base::Digest{} : request.batch->batch_id;
   BRAID_TRY(advance_intent(heads_, request.step, batch_id, last().next(), writes_));
-  // The intent of a large transaction stores its batch, which lists the domain operations last.
-  if (request.batch != nullptr && !check_domain(request.batch->operations.back().domain)) {
-    require_format(2);
-  }
   return std::optional(add_bare(request.draft, nullptr));  // reserving a key is no answer to it
 }
 
 Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const log::RecordDraft& note) {
   note_last();
   if (!fits(note)) return std::optional<Verdict>();
-  if (note.type == state::number_of(state::RecordType::truncation)) require_format(6);
   if (note.type == state::number_of(state::RecordType::marks)) {
     BRAID_ASSIGN(const auto marks, table::decode_marks(note.sections.front().body));
     table::append_mark_effects(marks, {}, writes_);
-    require_format(table::kMarksFormat);
   }
   return std::optional(add_bare(note, nullptr));
 }
@@ -387,20 +356,12 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   BRAID_ASSERT(is_last_noted_);
   is_last_noted_ = false;
   member.batch = &member.change->batch;
-  const bool may_convert = member.change->catalog != nullptr &&
-                           heads_.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless();
-  require_format(required_format(*member.change, may_convert, static_cast<bool>(member.commit)));
-  if (member.change->pins.empty() && table::has_kept_keys(member.change->built.changes))
-    require_format(table::kKeptKeysFormat);
-  require_format(format_of_conversions(*member.change, *heads_.catalogs));
   for (const DomainRequest& request : member.change->operations) {
-    require_format((*parts_.domains.requested(request.domain))->format());
     if (request.domain == kMultiGraphDomain) recent_.set_may_have_hold(true);
     if (request.domain == kReviewDomain && request.scope == kProtectionScope)
       recent_.may_have_protection() = true;
   }
   if (!member.transaction_writes.empty()) {
-    require_format(2);
     domain_state_ = domain_state();
     domain_state_->add(member.transaction_writes);
   }

@@ -58,8 +58,6 @@ class GroupDecision {
   Result<std::optional<Verdict>> decide(const ErasureRequest& request);
 
   bool empty() const { return drafts_.empty(); }
-  /// The lowest format that allows all records of the group.
-  std::uint32_t format_needed() const { return format_needed_; }
   /// Whether a verdict may rest on something that is not durable yet.
   bool rests_on_undurable() const { return !empty() || previous_ != nullptr; }
   Position first() const { return root_->position.next(); }
@@ -151,7 +149,6 @@ class GroupDecision {
   Result<std::optional<Verdict>> decide_clear(PreparedChange& change);
   /// What the change will be answered with, apart from its domain operations.
   StoredReceipt expected_receipt(const PreparedChange& change) const;
-  void require_format(std::uint32_t format);
   /// `domains`: nullptr unless the change is a transaction.
   std::optional<Verdict> bind_commit(PreparedChange& change, std::uint32_t attempts,
                                      BoundDomains* domains);
@@ -186,7 +183,6 @@ class GroupDecision {
   std::vector<state::BulkWrite> bulk_;
   /// Set once the group has a transaction.
   std::optional<PendingState> domain_state_;
-  std::uint32_t format_needed_ = 1;
   std::vector<BranchIncarnation> moved_;  // branches
   std::shared_ptr<manifest::Root> next_root_;
   std::shared_ptr<const manifest::Root> pending_root_;

@@ -15,7 +15,6 @@
 
 namespace braid::commit {
 
-inline constexpr std::uint32_t kReturnedRowsFormat = 10;
 /// Of all results in one record, encoded.
 inline constexpr std::size_t kReturnedBytesMax = std::size_t{64} << 10U;
 

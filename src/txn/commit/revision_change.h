@@ -54,7 +54,6 @@ inline std::uint64_t moved_edge_memory(std::string_view id, std::string_view nod
 std::string encode(const std::vector<MovedEdge>& edges);
 Result<std::vector<MovedEdge>> decode_moved_edges(std::string_view bytes);
 
-inline constexpr std::uint32_t kJoinedRowsFormat = 11;
 /// An entry of section `joined`: the commit deletes a row and inserts it with another id.
 struct JoinedRow {
   TableId table;

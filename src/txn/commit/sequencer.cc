@@ -442,8 +442,7 @@ bool Sequencer::append_group(const Group& group) {
     return false;
   };
   Status status = parts_.failpoints.hit(env::Failpoint::commit_before_append);
-  if (status && decision.format_needed() > 1 && parts_.upgrade_format)
-    status = parts_.upgrade_format(decision.format_needed());
+  if (status && parts_.stamp_format) status = parts_.stamp_format();
   if (!status) return fail([&](const Waiter&) { return status.error(); });
   const std::optional<Error> failure = append(decision);
   const bool undisturbed = !std::exchange(was_disturbed_, false);

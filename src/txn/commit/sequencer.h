@@ -81,9 +81,9 @@ struct SequencerParts {
   StateApplier& applier;
   env::Failpoints& failpoints;
   DomainSet domains = {};
-  /// If set, called before a group that needs format 2 or later is appended: it durably
-  /// raises the stored format, so that older versions refuse the graph. An error refuses the group.
-  std::function<Status(std::uint32_t format)> upgrade_format = {};
+  /// If set, this is called before each append. It durably stamps the current format, so that older
+  /// versions refuse the graph. An error refuses the group.
+  std::function<Status()> stamp_format = {};
   std::shared_ptr<IdCounters> counters = std::make_shared<IdCounters>();
 };
 

@@ -8,6 +8,7 @@
 #include "base/value/base64.h"
 #include "base/value/convert.h"
 #include "base/value/value_codec.h"
+#include "storage/table/row_filter.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/history.h"
 #include "txn/history/property_totals.h"
@@ -85,9 +86,12 @@ Status check_type_names(const DiffSelection& selection, const schema::Schema& fr
 /// The selected rows of a group of tables that differ, by id. The cheapest tests come first.
 class SelectedRows {
  public:
-  SelectedRows(const table::Image& earlier, const table::Image& later,
-               const DiffSelection& selection, std::vector<std::unique_ptr<RowPairs>> tables)
-      : earlier_(earlier), later_(later), selection_(selection), tables_(std::move(tables)) {}
+  SelectedRows(const DiffCursor& cursor, std::vector<std::unique_ptr<RowPairs>> tables)
+      : earlier_(cursor.earlier_.image),
+        later_(cursor.later_.image),
+        selection_(cursor.selection_),
+        withholding_(cursor.withholding_.get()),
+        tables_(std::move(tables)) {}
 
   /// Moves to the next row for which `wants(type())` holds; false at the end.
   template <class Wants>
@@ -123,6 +127,13 @@ class SelectedRows {
   Result<bool> is_selected(const Wants& wants) {
     if (!admits(selection_.kinds, kind())) return false;
     const PairedTable& types = current_->types();
+    if (withholding_ != nullptr && kind() == RowChange::Kind::kDeleted) {
+      BRAID_ASSIGN(const FoundRow was,
+                   withholding_->earlier_without.find(types.before->id, current_->id()));
+      BRAID_ASSIGN(const FoundRow is,
+                   withholding_->later_with.find(types.after->id, current_->id()));
+      if (!was && is) return false;  // it is withheld in both
+    }
     const bool is_update = kind() == RowChange::Kind::kUpdated;
     if (!is_update && !types.after->is_schemaless) return wants(type());
     RowColumns was;
@@ -168,6 +179,7 @@ class SelectedRows {
   const table::Image& earlier_;
   const table::Image& later_;
   const DiffSelection& selection_;
+  const DiffCursor::Withholding* withholding_;
   std::vector<std::unique_ptr<RowPairs>> tables_;
   RowPairs* current_ = nullptr;
   PropertyTotals* by_property_ = nullptr;
@@ -266,6 +278,13 @@ Result<std::shared_ptr<DiffCursor>> DiffCursor::open(const Store& store, const m
   BRAID_ASSIGN(CommitView first, view_of(store, root, from));
   BRAID_ASSIGN(CommitView second, view_of(store, root, to));
   if (merged != nullptr) second.image = *merged;
+  std::unique_ptr<Withholding> withholding;
+  if (selection.deletes_withheld_rows && store.rows != nullptr &&
+      first.image.filter()->last_withheld() != Position{}) {
+    withholding = std::make_unique<Withholding>(Withholding{
+        first.image, second.image.restricted(store.row_filter(store, second.version()))});
+    first.image = first.image.restricted(store.row_filter(store, first.version()));
+  }
   auto views = std::make_unique<Owner::Views::element_type>(std::move(first), std::move(second));
   const auto& [earlier, later] = *views;
   BRAID_TRY(check_type_names(selection, earlier.image.schema(), later.image.schema()));
@@ -275,6 +294,7 @@ Result<std::shared_ptr<DiffCursor>> DiffCursor::open(const Store& store, const m
   const auto owner =
       std::make_shared<Owner>(store, std::move(views), std::move(written), selection);
   DiffCursor& cursor = owner->cursor;
+  cursor.withholding_ = std::move(withholding);
   Diff& summary = cursor.summary_;
   if (from) summary.from = from->id;
   if (to) summary.to = to->id;
@@ -341,8 +361,7 @@ Result<std::unique_ptr<SelectedRows>> DiffCursor::rows_of(const Group& group,
     tables.push_back(std::make_unique<RowPairs>(store_, earlier_.image, later_.image, types));
     BRAID_TRY(tables.back()->start(written_, first_id, selection_.kinds));
   }
-  return std::make_unique<SelectedRows>(earlier_.image, later_.image, selection_,
-                                        std::move(tables));
+  return std::make_unique<SelectedRows>(*this, std::move(tables));
 }
 
 Status DiffCursor::sort_later_labels() {
@@ -436,7 +455,12 @@ Result<std::optional<RowDiff>> DiffCursor::take() {
     return Error(ErrorCode::corrupt, "two versions of a row have equal values but different bytes")
         .with("id", found->id);
   }
-  set_endpoint_types(later_schema(), after->id, *row);
+  if (withholding_ != nullptr && was) {
+    BRAID_ASSIGN(const FoundRow shown, withholding_->earlier_without.find(before->id, found->id));
+    if (!shown && is) row = compare_rows({}, {after, &*is}, properties);
+    if (!shown && row) row->before.reset();
+  }
+  if (row) set_endpoint_types(later_schema(), after->id, *row);
   return row;
 }
 

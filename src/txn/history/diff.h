@@ -52,6 +52,9 @@ struct DiffSelection {
   std::string position = {};
   /// Schemaless rows are stored by id. For Order::kName, one pass over them sorts so many.
   std::size_t sorted_rows_max = 8'192;
+  /// For a reader that may have a copy of the earlier commit: a row that is withheld there
+  /// (table::RowFilter) is deleted in the commit that hid or deleted it, without its values.
+  bool deletes_withheld_rows = false;
 };
 
 /// A lower bound in the order of a cursor, and how many rows from there on have been read. Long
@@ -112,7 +115,13 @@ class DiffCursor {
   ~DiffCursor();
 
  private:
+  friend class SelectedRows;
   struct Owner;
+  /// For DiffSelection::deletes_withheld_rows. The cursor's earlier image then has those rows.
+  struct Withholding {
+    table::Image earlier_without;
+    table::Image later_with;
+  };
   /// Tables whose rows are listed together, by id.
   using Group = std::vector<PairedTable>;
   struct Found {
@@ -142,6 +151,8 @@ class DiffCursor {
   const CommitView& later_;
   const WrittenRows& written_;
   const DiffSelection& selection_;
+  /// Null unless the selection asks for it, and rows are withheld.
+  std::unique_ptr<const Withholding> withholding_;
   Diff summary_;
   std::vector<Group> groups_;
   DiffPosition position_;

@@ -170,6 +170,7 @@ Result<std::string> visit_feed(const Store& store, const manifest::Root& root,
   BRAID_ASSIGN(const auto commits,
                commits_after(store, *branch, last ? last->position : Position{}, options.limit));
   std::string cursor = last ? last->id.to_string() : kFeedBeginning;
+  selection.deletes_withheld_rows = true;
   bool goes_on = true;
   for (auto commit = commits.begin(); goes_on && commit != commits.end(); ++commit) {
     const Status done =

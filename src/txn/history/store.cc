@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "braid/caller.h"
+#include "storage/table/row_filter.h"
 
 namespace braid::history {
 
@@ -43,9 +44,7 @@ table::Image image_seen_by(const Store& store, const Caller* caller,
                            const std::shared_ptr<const manifest::Root>& root,
                            const manifest::Branch& branch) {
   if (caller == nullptr || caller->rows == nullptr) return image_of(store, root, branch);
-  Store seen = store;
-  seen.rows = caller->rows;
-  return image_of(seen, root, branch);
+  return image_of(seen_by(store, caller), root, branch);
 }
 
 table::Image image_of(const Store& store, const std::shared_ptr<const manifest::Root>& root,
@@ -61,8 +60,11 @@ table::Image image_of(const Store& store, const std::shared_ptr<const manifest::
   table::Image image{
       root->view(), std::move(lineage), version, store.changes, {root->layers, &store.fragments}};
   image.set_has_branches(root->branches.visible_count() > 1);
-  if (store.rows != nullptr) image = image.restricted(store.row_filter(store, *version));
-  return image;
+  if (store.rows == nullptr) return image;
+  const auto rules = store.row_filter(store, *version);
+  if (!branch.head || branch.incarnation == manifest::kMainIncarnation)
+    return image.restricted(rules);
+  return image.restricted(rules->for_image(image, branch.head->position, store.budget));
 }
 
 }  // namespace braid::history

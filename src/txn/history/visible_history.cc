@@ -104,8 +104,10 @@ Result<bool> may_have_hidden_rows(const Store& store,
     BRAID_ASSIGN(const CommitLinks links, links_at(store.log, then->position));
     then = links.first_parent();
   }
-  if (!then || then == branch.head) return false;
+  if (!then) return false;
   BRAID_ASSIGN(const CommitView earlier, view_of(store, *root, then));
+  if (earlier.image.filter()->last_withheld() > since) return true;
+  if (then == branch.head) return false;
   const CommitView later{root, branch, image_of(store, root, branch)};
   BRAID_ASSIGN(const WrittenRows written, WrittenRows::between(store, *root, earlier, later));
   const auto changes = schema::list_changes(earlier.image.schema(), later.image.schema());

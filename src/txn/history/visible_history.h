@@ -25,8 +25,8 @@ Result<std::vector<RowChange>> visible_changes(const Store& store, const manifes
 Result<RowHistory> visible_row_history(const Store& store, const manifest::Root& root, Revision at,
                                        TableId table, const RowName& row, std::uint64_t limit);
 
-/// Whether the commits of the branch after `since` may have hidden a row that was visible then, or
-/// deleted one that had rules. `history_reclaimed` if that version has expired.
+/// Whether the commits after `since` may have hidden a row that the branch showed then, or deleted
+/// one from it that had rules. `history_reclaimed` if that version has expired.
 Result<bool> may_have_hidden_rows(const Store& store,
                                   const std::shared_ptr<const manifest::Root>& root,
                                   const manifest::Branch& branch, Position since);

@@ -11,6 +11,7 @@
 #include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
+#include "base/util/warnings.h"
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
 #include "storage/schema/named_declaration.h"
@@ -193,7 +194,8 @@ void Conflicts::finish(MergeResult& result) && {
   for (auto& [key, each] : combined_) {
     if (each.negative_rows > 0) {
       result.warnings.push_back(
-          negative_sum_warning(each.property, each.negative_rows, each.first_negative));
+          base::note("negative_sum",
+                     negative_sum_warning(each.property, each.negative_rows, each.first_negative)));
     }
     result.combined.push_back(std::move(each.property));
   }

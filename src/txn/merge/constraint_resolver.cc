@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/merge/constraint_resolver.h"
 
+#include <algorithm>
+#include <array>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/util/utf8.h"
@@ -111,8 +114,9 @@ class ViolationResolver {
                      : resolution_value(*violation.type.record, member.property, value));
     const table::RowImage earlier = *row->after;
     table::assign_member(row->after->values, member, converted);
-    if (!violation.type.is_edge)
-      table::match_vectors_to_texts(*violation.type.node(), earlier, nullptr, *row->after);
+    const schema::NodeType* const node = violation.type.node();
+    if (node != nullptr && std::ranges::count(node->embeds, member, &schema::Embed::vector) == 0)
+      table::follow_texts(*node, std::array{&earlier}, *row->after);
     return Unit{};
   }
 
@@ -124,7 +128,8 @@ class ViolationResolver {
       const table::RowImage earlier = *row->after;
       copy_cell(*rows[winner], *row->after, cell);
       if (!table.type().is_edge)
-        table::match_vectors_to_texts(*table.type().node(), earlier, &*rows[winner], *row->after);
+        table::follow_texts(*table.type().node(),
+                            std::array{&*std::as_const(rows[winner]), &earlier}, *row->after);
     } else {
       row->after = std::move(rows[winner]);
     }

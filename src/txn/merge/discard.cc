@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/merge/discard.h"
 
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -118,7 +119,8 @@ class Discarder {
       copy_cell(*was, *row->after, cell_named(type, property));
       if (*row->after != earlier) restored_.insert(property);
     }
-    if (!type.is_edge) table::match_vectors_to_texts(*type.node(), proposed, &*was, *row->after);
+    if (!type.is_edge)
+      table::follow_texts(*type.node(), std::array{&*std::as_const(was), &proposed}, *row->after);
     return row->is_changed();
   }
 

@@ -9,6 +9,7 @@
 
 #include "storage/schema/printer.h"
 #include "storage/schema/record_builder.h"
+#include "storage/schema/vector_models.h"
 
 namespace braid::merge {
 namespace {
@@ -103,7 +104,8 @@ MaybeInterface merge_interface(const std::string& name, const InterfaceVersions&
 
 Interfaces interfaces_of(const schema::Schema& schema) {
   Interfaces out;
-  for (const schema::Declaration& declaration : schema.document().declarations) {
+  const schema::Document document = schema::without_records(schema.document());
+  for (const schema::Declaration& declaration : document.declarations) {
     if (const auto* const one = std::get_if<schema::InterfaceDeclaration>(&declaration))
       out[one->name.text] = *one;
   }

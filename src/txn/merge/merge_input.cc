@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <span>
 
+#include "txn/merge/merged_models.h"
 #include "txn/merge/schema_merge.h"
 #include "txn/write/working_memory.h"
 
@@ -194,6 +195,7 @@ Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& chang
                                               {inputs.of(kBase).catalog(), inputs.ours->catalog(),
                                                inputs.theirs->catalog()},
                                               supply));
+  BRAID_ASSIGN(merged.catalog, merge_models(merged, inputs.ours->catalog(), conflicts));
   return merged;
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/util/error_reason.h"
 #include "base/util/references.h"
+#include "base/util/warnings.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
 #include "txn/history/history.h"
@@ -16,7 +17,6 @@
 #include "txn/merge/request_endings.h"
 #include "txn/merge/schema_operation.h"
 #include "txn/merge/undo.h"
-#include "txn/merge/vector_audit.h"
 #include "txn/write/branch_operation.h"
 #include "txn/write/rehearsal.h"
 #include "txn/write/write_operation.h"
@@ -90,9 +90,10 @@ Result<MergePlan> plan_session_replay(const history::Store& store, const CommitV
   BRAID_ASSIGN(const PickedRefreshes picked, picked_refreshes(store, target, commit->position));
   plan.commit->marks.insert(plan.commit->marks.end(), picked.marks.begin(), picked.marks.end());
   if (!picked.is_whole) {
-    plan.result.warnings.emplace_back(
+    plan.result.warnings.emplace_back(base::note(
+        "picked_refresh",
         "this refresh follows one that the branch lacks, so later refreshes treat its changes as "
-        "corrections; refresh the branch from the same files, and they follow the files again");
+        "corrections; refresh the branch from the same files, and they follow the files again"));
   }
   return plan;
 }
@@ -262,15 +263,12 @@ Status check_resolution(const ConflictResolution& resolution,
       .with("conflict", resolution.conflict);
 }
 
-/// Moves the result out of a plan that is about to be committed, and adds the warnings of vectors.
-Status take_result(const history::Store& store, const CommitView& target,
-                   const WriteOptions& options, MergePlan& plan, MergeResult& result) {
+/// Moves the result out of a plan that is about to be committed.
+Status take_result(const WriteOptions& options, MergePlan& plan, MergeResult& result) {
   BRAID_TRY(foresee_plan(options, plan.result));
   result = std::move(plan.result);
-  if (!plan.commit) return Unit{};
-  plan.commit->totals = &result.changes;
-  return warn_of_vectors(store, target.image, *plan.commit, VectorGapCause::kMerge,
-                         result.warnings);
+  if (plan.commit) plan.commit->totals = &result.changes;
+  return Unit{};
 }
 
 }  // namespace
@@ -355,7 +353,7 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     if (!plan.commit)  // resolving the conflicts would be in vain
       BRAID_TRY(
           commit::check_unprotected(target.root->view(), target.root->position, target.branch));
-    BRAID_TRY(take_result(store, target, options, plan, result));
+    BRAID_TRY(take_result(options, plan, result));
     merged_before.reset();
     if (plan.commit && !plan.commit->merge && session.delete_source)
       merged_before = *target.root->branch(source);
@@ -403,7 +401,7 @@ Result<MergeResult> commit_planned(const write::Writer& writer, RevisionLock& lo
     BRAID_ASSIGN(MergePlan made, plan(store, target,
                                       {writer.options().inline_budget, &lock, options.progress,
                                        rehearsed_source(options)}));
-    BRAID_TRY(take_result(store, target, options, made, result));
+    BRAID_TRY(take_result(options, made, result));
     return std::move(made.commit);
   };
   BRAID_ASSIGN(std::optional<Receipt> receipt,
@@ -440,7 +438,7 @@ Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& loc
     BRAID_ASSIGN(MergePlan plan,
                  plan_session_replay(store, target, found.session, options.strategy,
                                      {writer.options().inline_budget, &lock, options.progress}));
-    BRAID_TRY(take_result(store, target, options, plan, result));
+    BRAID_TRY(take_result(options, plan, result));
     if (plan.commit) {
       if (found.is_pending)
         plan.commit->operations.push_back(remove_session(target, found.session));

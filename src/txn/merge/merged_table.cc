@@ -10,6 +10,8 @@
 #include "storage/schema/default_value.h"
 #include "storage/schema/load_declaration.h"
 #include "storage/schema/schemaless.h"
+#include "storage/schema/vector_models.h"
+#include "storage/table/embedded_vectors.h"
 #include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/history.h"
@@ -94,6 +96,10 @@ table::RowImage MergedTable::convert(const table::RowImage& stored, const schema
   }
   // On all sides alike, so that a default which a schema change has stored is no update.
   schema::fill_defaults(*type_.record, out.values);
+  if (!type_.is_edge) {
+    table::clear_foreign_vectors(*schema::TypeRef{&from}.node(), columns, *type_.node(),
+                                 fallback ? &*fallback : nullptr, out);
+  }
   return out;
 }
 
@@ -136,6 +142,7 @@ bool MergedTable::continues_ours() const {
 
 bool MergedTable::needs_rewrite() const {
   if (!continues_ours()) return slot_.types[kOurs] || !bases_.empty();
+  if (has_foreign_vectors(kOurs)) return true;
   for (std::size_t i = 0; i < type_->properties.size(); ++i) {
     const std::optional<std::size_t>& ours = columns_[kOurs][i];
     if (!type_->properties[i].default_value.is_null() &&
@@ -147,6 +154,17 @@ bool MergedTable::needs_rewrite() const {
       return true;
   }
   return false;
+}
+
+bool MergedTable::has_foreign_vectors(Side side) const {
+  if (type_.is_edge || !slot_.types[side]) return false;
+  const Columns& columns = columns_[side];
+  return std::ranges::any_of(type_.node()->embeds, [&](const schema::Embed& embed) {
+    const schema::Embed* const own =
+        schema::embed_of_same_vector(schema::all_embeds(*slot_.types[side].node()), columns, embed);
+    return own != nullptr ? !schema::computes_alike(*own, columns, embed)
+                          : columns[embed.property].has_value();
+  });
 }
 
 bool MergedTable::takes_from_base() const {

@@ -36,6 +36,8 @@ class MergedTable {
   /// Whether our stored rows lack values that the result takes from our side or from the base,
   /// because a table or property got another id. Then every row must be written.
   bool needs_rewrite() const;
+  /// Whether a side may have vectors that are not valid for the result, and which its rows lose.
+  bool has_foreign_vectors(Side side) const;
   /// Whether a side lacks the type or a property, so that its rows depend on the base.
   bool takes_from_base() const;
 

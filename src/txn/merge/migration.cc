@@ -152,7 +152,7 @@ Status Migration::scan(TableId table, const RowCheck& visit) {
     BRAID_TRY(store_.step_row());
     id = cursor.id();
     BRAID_ASSIGN(table::StoredRow stored, take_row(stored_, table, cursor));
-    BRAID_ASSIGN(const std::optional<TableId> target, visit(std::move(stored.row)));
+    BRAID_ASSIGN(const std::optional<TableId> target, visit(std::move(stored)));
     if (target != range.table) BRAID_TRY(end_range(range));
     if (target && range.rows++ == 0) range = {*target, id, 1};
   }
@@ -176,15 +176,18 @@ Status Migration::check_conversion(MigrationChecks& checks, SchemaPlan& plan) {
   }
   Conversion conversion(store_, schema_, plan);
   for (const schema::TypeRef before : schema::types_of(stored_.schema())) {
-    BRAID_TRY(scan(before->id, [&](const table::RowImage& row) -> Result<std::optional<TableId>> {
-      hash_.drop(*before.record, before.is_edge, row, nullptr);
-      BRAID_ASSIGN(Conversion::Typed typed,
-                   before.is_edge ? conversion.add_edge(row) : conversion.add_node(row));
-      if (!typed.type) return std::optional<TableId>();
-      BRAID_TRY(check_row({typed.type, true}, typed.row, checks));
-      written_bytes_ += stored_bytes(typed.row);
-      return std::optional(typed.type->id);
-    }));
+    BRAID_TRY(
+        scan(before->id, [&](const table::StoredRow& stored) -> Result<std::optional<TableId>> {
+          const table::RowImage& row = stored.row;
+          hash_.drop(*before.record, before.is_edge, row, nullptr);
+          BRAID_ASSIGN(Conversion::Typed typed,
+                       before.is_edge ? conversion.add_edge(row) : conversion.add_node(row));
+          if (!typed.type) return std::optional<TableId>();
+          vectors_.clear(*typed.type.record, stored.stamp, typed.row);
+          BRAID_TRY(check_row({typed.type, true}, typed.row, checks));
+          written_bytes_ += stored_bytes(typed.row);
+          return std::optional(typed.type->id);
+        }));
   }
   conversion.finish();
   return Unit{};
@@ -200,10 +203,12 @@ Status Migration::check_tables(MigrationChecks& checks, SchemaPlan& plan) {
     const schema::TypeRef after{table::type_of(schema_, id), before.is_edge};
     if (after.record == before.record && !checks.is_counted(id)) continue;
     TableStep step = change.of(id);
+    if (vectors_.concerns(id)) step.tightens_values = true;
     if (!step.needs_scan() && !checks.is_counted(id)) continue;
     const RowWidening widening(*before.record, after ? *after.record : *before.record);
     if (!widening.columns().empty()) step.tightens_values = true;
-    BRAID_TRY(scan(id, [&](table::RowImage row) -> Result<std::optional<TableId>> {
+    BRAID_TRY(scan(id, [&](table::StoredRow stored) -> Result<std::optional<TableId>> {
+      table::RowImage& row = stored.row;
       if (step.drops_values) {
         hash_.drop(*before.record, before.is_edge, row, after.record);
         note_dropped(stored_.schema(), before, after, widening, row, plan.dropped_data);
@@ -216,8 +221,9 @@ Status Migration::check_tables(MigrationChecks& checks, SchemaPlan& plan) {
         BRAID_TRY(checks.report(*std::move(misfit)));
         return std::optional<TableId>();
       }
+      const bool is_cleared = vectors_.clear(*after.record, stored.stamp, row);
       BRAID_ASSIGN(const bool is_written, check_row(step, row, checks));
-      if (!is_written && !is_widened) return std::optional<TableId>();
+      if (!is_written && !is_widened && !is_cleared) return std::optional<TableId>();
       written_bytes_ += stored_bytes(row);
       return std::optional(id);
     }));
@@ -280,6 +286,7 @@ Status Migration::scan_migrated(TableId table,
     BRAID_ASSIGN(table::StoredRow stored, take_row(stored_, table, cursor));
     stored.row = widening.convert(std::move(stored.row));
     schema::fill_defaults(type, stored.row.values);
+    vectors_.clear(type, stored.stamp, stored.row);
     BRAID_TRY(visit(std::move(stored)));
   }
   return Unit{};
@@ -311,6 +318,7 @@ Result<FinishedRows> Migration::produce(const ChangeSink& sink) {
       std::optional<table::StoredRow> before;
       if (!is_conversion_) before = table::StoredRow{stored.stamp, after};
       schema::fill_defaults(*type.record, after.values);
+      vectors_.clear(*type.record, stored.stamp, after);
       // The first pass has taken the values under the old ids out of the hash.
       const table::RowImage hashed =
           before ? widening->without_values(before->row) : table::RowImage();

@@ -16,6 +16,7 @@
 
 #include "braid/merge.h"
 #include "txn/merge/migration_checks.h"
+#include "txn/merge/outdated_vectors.h"
 #include "txn/merge/row_files.h"
 #include "txn/merge/schema_step.h"
 
@@ -27,6 +28,12 @@ class Migration {
   /// row rules.
   Migration(history::Store store, const table::Image& stored,
             std::shared_ptr<const schema::Catalog> catalog);
+
+  /// Makes it clear the vectors that the new schema computes in another way. `version` is that of
+  /// the stored rows, and outlives this. Call it first.
+  void clear_outdated_vectors(const table::SchemaVersion& version) {
+    vectors_ = {version, schema_};
+  }
 
   /// The first pass. The plan gets the dropped data, and the rows that a conversion cannot place.
   Result<ViolationList> check(SchemaPlan& plan, std::size_t listed_max);
@@ -69,7 +76,7 @@ class Migration {
     std::uint64_t rows = 0;
   };
   /// Returns the table to which the row must be written, if any.
-  using RowCheck = std::function<Result<std::optional<TableId>>(table::RowImage)>;
+  using RowCheck = std::function<Result<std::optional<TableId>>(table::StoredRow)>;
   using ChangeSink = std::function<Status(schema::TypeRef, table::RowChange)>;
 
   Status scan(TableId table, const RowCheck& visit);
@@ -87,6 +94,7 @@ class Migration {
   std::shared_ptr<const schema::Catalog> catalog_;
   const schema::Schema& schema_;
   bool is_conversion_;
+  OutdatedVectors vectors_;
   table::RowHash hash_;
   TemporarySorter ranges_;
   std::uint64_t written_rows_ = 0;

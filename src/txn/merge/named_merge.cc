@@ -9,6 +9,7 @@
 #include "storage/schema/load_declaration.h"
 #include "storage/schema/named_rules.h"
 #include "storage/schema/named_syntax.h"
+#include "storage/schema/vector_models.h"
 
 namespace braid::merge {
 namespace {
@@ -27,8 +28,9 @@ class RenamedDeclarations {
   MaybeNamed find(const std::string& name) const {
     const schema::NamedDeclaration* const own = schema_.named(name);
     if (own == nullptr) return std::nullopt;
-    if (schema_.is_schemaless() || own->labels.empty() || own->is_plan()) return *own;
-    schema::NamedDeclaration out = *own;
+    if (schema_.is_schemaless() || own->labels.empty() || own->is_plan())
+      return schema::without_record(*own);
+    schema::NamedDeclaration out = schema::without_record(*own);
     out.labels.clear();
     out.properties.clear();
     std::vector<const TypeSlot*> slots;

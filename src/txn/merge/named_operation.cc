@@ -7,10 +7,8 @@
 
 #include "base/util/assert.h"
 #include "storage/schema/named_syntax.h"
-#include "storage/schema/required_format.h"
 #include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
-#include "txn/merge/vector_audit.h"
 
 namespace braid::merge {
 namespace {
@@ -43,9 +41,12 @@ Result<PlannedCommit> plan_named(const history::Store& store, const history::Com
   if (document.named == current.schema().document().named) return PlannedCommit();
   BRAID_ASSIGN(schema::Catalog made,
                current.with_named(document.named, target.root->catalogs->next_id()));
-  const auto catalog = std::make_shared<const schema::Catalog>(std::move(made));
+  BRAID_ASSIGN(const auto catalog,
+               with_inherited_models(target.version(),
+                                     std::make_shared<const schema::Catalog>(std::move(made))));
   constexpr std::size_t kListedMax = 10;
   auto migration = std::make_shared<Migration>(store, target.image, catalog);
+  migration->clear_outdated_vectors(target.version());
   SchemaPlan unused;
   BRAID_ASSIGN(const ViolationList violations, migration->check(unused, kListedMax));
   if (violations.count > 0) return creation_failed(violations);
@@ -85,10 +86,6 @@ Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
                  schema::apply_edits(target.image.schema(), document, edits));
     result.returned.counts = count_named_changes(target.image.schema().document(), document);
     BRAID_ASSIGN(PlannedCommit planned, plan_named(store, target, document));
-    if (planned.catalog != nullptr && schema::has_embedding_index(document)) {
-      BRAID_TRY(warn_of_vectors(store, target.image, planned, VectorGapCause::kIndex,
-                                result.returned.warnings));
-    }
     planned.rows.built.footprint.add(std::move(reads));
     return std::optional(std::move(planned));
   };

@@ -190,6 +190,7 @@ Result<bool> Refresh::adopt_schema(const std::shared_ptr<const schema::Catalog>&
             wanted->ids().edges == ids.edges)
           return std::optional<PlannedCommit>();
         auto rows = std::make_shared<Migration>(store_, source.image, wanted);
+        rows->clear_outdated_vectors(source.version());
         fits = !source.branch.head || source.branch.content_hash == base::Hash128() ||
                keeps_rows(present.schema(), wanted->schema());
         if (!fits) return std::optional<PlannedCommit>();

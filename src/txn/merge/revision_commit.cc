@@ -5,7 +5,7 @@
 
 #include "braid/caller.h"
 #include "storage/schema/evolution.h"
-#include "storage/schema/load_declaration.h"
+#include "storage/schema/vector_models.h"
 #include "txn/commit/conditions.h"
 #include "txn/merge/bulk_writer.h"
 #include "txn/merge/migration.h"
@@ -251,7 +251,7 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
     if (!planned) return std::optional<Receipt>();
     if (planned->catalog != nullptr && !planned->inherits_schema &&
         gateway.method() != write::Method::apply_schema &&
-        !schema::differ_only_in_plans(target.image.schema(), planned->catalog->schema()))
+        !schema::differ_only_in_records(target.image.schema(), planned->catalog->schema()))
       BRAID_TRY(writer.authorise(write::Method::apply_schema, options));
     if (planned->catalog != nullptr) {
       BRAID_TRY(

@@ -10,6 +10,7 @@
 
 #include "base/value/derived_id.h"
 #include "base/value/value_codec.h"
+#include "storage/table/embedded_vectors.h"
 #include "storage/table/marks.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/constraint_resolver.h"
@@ -173,6 +174,12 @@ class RowMerger {
     }
     for (const Side side : {kOurs, kTheirs})
       std::ranges::move(table::labels_or_type(*rows_[side]), std::back_inserter(labels_));
+    // A side that lacks the label of an index has not kept the vector current.
+    Sides<MaybeRow> labelled;
+    const schema::NodeType* const node = table_.type().node();
+    if (node != nullptr &&
+        table::embeds_of(*node, *rows_[kOurs]) != table::embeds_of(*node, *rows_[kTheirs]))
+      labelled = rows_;
     std::vector<MaybeRow*> versions{&rows_[kBase], &rows_[kOurs], &rows_[kTheirs]};
     for (MaybeRow& rival : rivals_) versions.push_back(&rival);
     const SchemalessColumns& columns = columns_.emplace(table_.type().is_edge, versions);
@@ -181,6 +188,10 @@ class RowMerger {
     find_newer_side(cells);
     for (const Cell& cell : cells) BRAID_TRY(merge_cell(cell, merged));
     columns.restore(merged);
+    if (labelled[kOurs]) {
+      const table::RowImage* const sides[] = {&*labelled[kOurs], &*labelled[kTheirs]};
+      table::follow_texts(*node, sides, merged);
+    }
     return MaybeRow(std::move(merged));
   }
 

@@ -68,25 +68,34 @@ Status check_amended_row(const table::Image& seen, schema::TypeRef type, const s
   return require_shown(seen, seen.schema().to_type(*type.edge()).id, after->dst);
 }
 
+/// It includes the withheld rows, so that a change to one can be discarded.
+table::Image judged_by_own_values(const history::Store& store, const history::CommitView& view) {
+  history::Store seen = store;
+  seen.rows = store.proposer.rows;
+  return view.image.restricted(store.row_filter(seen, view.version()));
+}
+
 }  // namespace
 
 history::CommitView proposers_view(const history::Store& store, history::CommitView view) {
   if (store.proposer.rows == nullptr) return view;
-  history::Store seen = store;
-  seen.rows = store.proposer.rows;
-  view.image = view.image.restricted(store.row_filter(seen, view.version()));
+  const Position head = view.branch.head ? view.branch.head->position : Position{};
+  const table::Image judged = judged_by_own_values(store, view);
+  view.image = judged.restricted(judged.filter()->for_image(judged.whole(), head, store.budget));
   return view;
 }
 
-RowSight::RowSight(const history::Store& store, const MergeInputs& inputs)
+RowSight::RowSight(const history::Store& store, const MergeInputs& inputs, bool withholds)
     : store_(store), inputs_(inputs), own_(store.proposer.is_ours ? kOurs : kTheirs) {
   if (store.proposer.rows == nullptr) return;
   changes_.emplace(store, *inputs.ours->commits().front()->root);
   BaseVersions all = inputs.bases;
   all.insert(all.end(), {inputs.ours, inputs.theirs});
   for (const MergeInput* const input : all) {
-    for (const history::CommitView* const commit : input->commits())
-      versions_.push_back(proposers_view(store, *commit).image);
+    for (const history::CommitView* const commit : input->commits()) {
+      versions_.push_back(withholds ? proposers_view(store, *commit).image
+                                    : judged_by_own_values(store, *commit));
+    }
   }
 }
 
@@ -304,17 +313,18 @@ Status check_proposal(const history::Store& store, const history::CommitView& so
     BRAID_ASSIGN(history::CommitView view, history::view_of(store, *source.root, commit));
     inputs.bases.push_back(&bases.emplace_back(std::move(view)));
   }
-  return RowSight(store, inputs).check_proposal();
+  return RowSight(store, inputs, target != nullptr).check_proposal();
 }
 
 Status check_amendment(const history::CommitView& source, Draft& draft,
                        std::span<const Violation> violations) {
   const table::Image seen = proposers_view(draft.store(), source).image;
   if (!seen.is_restricted()) return Unit{};
+  const table::Image judged = judged_by_own_values(draft.store(), source);
   for (const schema::TypeRef type : schema::types_of(draft.schema())) {
     for (const auto& [id, row] : draft.rows(type->id)) {
       BRAID_TRY(draft.store().step_row());
-      if (row.is_changed()) BRAID_TRY(check_amended_row(seen, type, id, row.after));
+      if (row.is_changed()) BRAID_TRY(check_amended_row(judged, type, id, row.after));
     }
   }
   for (const Violation& violation : violations) {

@@ -22,8 +22,9 @@ history::CommitView proposers_view(const history::Store& store, history::CommitV
 
 class RowSight {
  public:
-  /// Both outlive this. The inputs have all rows.
-  RowSight(const history::Store& store, const MergeInputs& inputs);
+  /// Both outlive this. The inputs have all rows. Unless it `withholds`, a row is hidden only by
+  /// its values in the inputs.
+  RowSight(const history::Store& store, const MergeInputs& inputs, bool withholds = true);
 
   bool is_restricted() const { return !versions_.empty(); }
   /// Whether the row is hidden in any input. `type` is one of that side.

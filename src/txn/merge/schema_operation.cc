@@ -9,13 +9,13 @@
 #include <fmt/ranges.h>
 
 #include "base/util/references.h"
+#include "base/util/warnings.h"
 #include "storage/schema/named_syntax.h"
 #include "txn/merge/conversion.h"
 #include "txn/merge/foreseen_plan.h"
 #include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
 #include "txn/merge/schema_successor.h"
-#include "txn/merge/vector_audit.h"
 
 namespace braid::merge {
 namespace {
@@ -43,6 +43,7 @@ Result<PlannedMigration> plan_migration(const history::Store& store,
   if (catalog == target.version().catalog) return migration;
   migration.plan.changes = schema::list_changes(target.image.schema(), catalog->schema());
   auto rows = std::make_shared<Migration>(store, target.image, catalog);
+  rows->clear_outdated_vectors(target.version());
   const std::size_t listed_max =
       is_conversion_to(target, text) ? kMisfitsListed : kViolationsListed;
   BRAID_ASSIGN(const ViolationList violations, rows->check(migration.plan, listed_max));
@@ -104,7 +105,7 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
   BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::apply_schema, options));
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
   std::vector<SchemaChange> planned;
-  std::vector<std::string> warnings;
+  bool may_clear_vectors = false;
   const Planner plan =
       [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
     const bool is_conversion = is_conversion_to(target, text);
@@ -141,15 +142,20 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
     }
     planned = std::move(migration.plan.changes);
     BRAID_TRY(foresee_schema(options, planned));
-    warnings.clear();
-    BRAID_TRY(
-        warn_of_vectors(store, target.image, migration.commit, VectorGapCause::kSchema, warnings));
+    may_clear_vectors =
+        migration.commit.catalog != nullptr &&
+        schema::ends_computation(target.image.schema(), migration.commit.catalog->schema());
     return std::optional(std::move(migration.commit));
   };
   // `allow_drop` is consent and not part of the request, so a retry may omit it.
   BRAID_ASSIGN(std::optional<Receipt> receipt,
                commit_revision(gateway, base::sha256({"schema apply\n", text}), options, plan));
-  SchemaResult result{{}, *std::move(receipt), std::move(warnings)};
+  SchemaResult result{{}, *std::move(receipt)};
+  if (may_clear_vectors && result.receipt.nodes_updated > 0) {
+    result.warnings.push_back(base::note(
+        "missing_vectors",
+        "the vectors of the earlier text property or model are null; run <@embed>"_refs));
+  }
   // Not Writer::root(), which fails once the graph is closing: the commit has succeeded.
   if (result.receipt.commit) {
     result.changes = result.receipt.position.value == commit::kUnassigned
@@ -157,6 +163,30 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
                          : schema_changes_at(*writer.store().roots.get(), result.receipt.position);
   }
   return result;
+}
+
+Result<Receipt> change_models(const write::Writer& writer, const schema::ModelChoice& choose,
+                              const WriteOptions& options) {
+  BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::apply_schema, options));
+  const history::Store store = history::with_budget(writer.store(), options.caller.get());
+  const Planner plan =
+      [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
+    BRAID_ASSIGN(const auto changed, schema::with_models(target.version().catalog, choose));
+    if (changed == target.version().catalog) return std::optional(PlannedCommit());
+    BRAID_ASSIGN(schema::Catalog made,
+                 changed->with_named({}, {}, target.root->catalogs->next_id()));
+    const auto catalog = std::make_shared<const schema::Catalog>(std::move(made));
+    auto rows = std::make_shared<Migration>(store, target.image, catalog);
+    rows->clear_outdated_vectors(target.version());
+    SchemaPlan unused;
+    BRAID_ASSIGN(const ViolationList violations, rows->check(unused, 1));
+    if (violations.count > 0)
+      return Error(ErrorCode::constraint_violation, "the schema requires these vectors");
+    return std::optional(PlannedCommit{.catalog = catalog, .migration = std::move(rows)});
+  };
+  BRAID_ASSIGN(std::optional<Receipt> receipt,
+               commit_revision(gateway, base::sha256({"embed\n"}), options, plan));
+  return *std::move(receipt);
 }
 
 }  // namespace braid::merge

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "braid/merge.h"
+#include "storage/schema/vector_models.h"
 #include "txn/history/branches.h"
 #include "txn/write/writer.h"
 
@@ -18,5 +19,10 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
 
 /// What the commit at `position` changed in the schema.
 std::vector<SchemaChange> schema_changes_at(const manifest::Root& root, Position position);
+
+/// Records other models for computed vectors, and clears the vectors of the earlier ones.
+/// `constraint_violation` if the schema requires such a vector.
+Result<Receipt> change_models(const write::Writer& writer, const schema::ModelChoice& choose,
+                              const WriteOptions& options);
 
 }  // namespace braid::merge

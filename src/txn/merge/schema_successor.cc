@@ -12,6 +12,7 @@
 #include "storage/schema/evolution.h"
 #include "storage/schema/load_declaration.h"
 #include "storage/schema/parser.h"
+#include "txn/merge/outdated_vectors.h"
 
 namespace braid::merge {
 namespace {
@@ -163,7 +164,10 @@ Result<std::shared_ptr<const schema::Catalog>> next_catalog(const history::Store
     if (const schema::RecordType* const before = table::type_of(current->schema(), type->id))
       BRAID_TRY(check_counterparts(*before, *type.record));
   }
-  return std::make_shared<const schema::Catalog>(std::move(made));
+  BRAID_ASSIGN(auto next,
+               with_inherited_models(target.version(),
+                                     std::make_shared<const schema::Catalog>(std::move(made))));
+  return next->text() == current->text() ? current : next;
 }
 
 }  // namespace braid::merge

@@ -51,7 +51,8 @@ TableAlignments align_tables(const MergeInputs& inputs, const schema::Schema& re
     const TableId id = entry.first;
     TableAlignment& alignment = out[id];
     alignment.is_aligned =
-        keeps_identity(entry.second, written) &&
+        keeps_identity(entry.second, written) && !entry.second.has_foreign_vectors(kOurs) &&
+        !entry.second.has_foreign_vectors(kTheirs) &&
         std::ranges::all_of(steps, [id](const SchemaStep& step) { return step.extends(id); });
     const TableStep change = from_ours.of(id);
     alignment.new_indexes = change.new_indexes;

@@ -146,7 +146,7 @@ PropertyDefinition define_property(schema::TypeRef type, std::size_t index,
   property.annotations = schema::annotations_of(*type.record, index);
   const schema::Embed* const embed = type.is_edge ? nullptr : type.node()->embed_of(index);
   if (embed != nullptr && embed->index == nullptr)
-    property.embed = {property_slots[embed->source], embed->model};
+    property.embed = {property_slots[embed->source], embed->declared_model(), embed->is_given};
   return property;
 }
 
@@ -274,8 +274,10 @@ std::string property_text(const TypeSlot& type, std::size_t slot, std::optional<
   });
   for (const auto& [key, annotation] : property->annotations) text += " " + annotation;
   if (property->embed) {
-    const auto& source = definition_of(type.properties[property->embed->first], side);
-    if (source) text += " " + schema::embed_text(source->name, property->embed->second);
+    const auto& source = definition_of(type.properties[property->embed->source], side);
+    if (source)
+      text +=
+          " " + schema::embed_text(source->name, property->embed->model, property->embed->is_given);
   }
   return text;
 }

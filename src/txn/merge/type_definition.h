@@ -26,8 +26,15 @@ struct PropertyDefinition {
   std::string name;
   columnar::PropertyType type;
   schema::Annotations annotations;
-  /// The slot of the source property, and the model.
-  std::optional<std::pair<std::size_t, std::string>> embed;
+  struct Embed {
+    /// A slot.
+    std::size_t source = 0;
+    /// The declared one. merge_models() merges those that are recorded.
+    std::string model;
+    bool is_given = false;
+    friend bool operator==(const Embed&, const Embed&) = default;
+  };
+  std::optional<Embed> embed;
   friend bool operator==(const PropertyDefinition&, const PropertyDefinition&) = default;
 };
 

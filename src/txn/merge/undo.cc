@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "base/util/references.h"
+#include "base/util/warnings.h"
+#include "storage/schema/vector_models.h"
 #include "txn/merge/undo_draft.h"
 #include "txn/merge/undo_exactness.h"
 #include "txn/merge/undo_losers.h"
@@ -95,8 +97,8 @@ class UndoPlanner {
   MergePlan without_effect() const {
     MergePlan plan = no_change();
     if (scope_.window().empty())
-      plan.result.warnings.emplace_back(
-          "the branch has no commit of this actor since that revision");
+      plan.result.warnings.push_back(base::note(
+          "nothing_to_do", "the branch has no commit of this actor since that revision"));
     return plan;
   }
 
@@ -142,10 +144,13 @@ class UndoPlanner {
   }
 
   static bool changes_types(const table::SchemaVersion& version) {
+    if (schema::ends_computation(version.previous->catalog->schema(), version.catalog->schema()))
+      return true;
     if (version.keeps_types()) return false;
     schema::Document before = version.previous->catalog->schema().document();
     before.named = version.catalog->schema().document().named;
-    return before != version.catalog->schema().document();
+    return schema::without_records(before) !=
+           schema::without_records(version.catalog->schema().document());
   }
 
   Result<MergePlan> undo_actor() {

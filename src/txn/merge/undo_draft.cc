@@ -8,6 +8,7 @@
 
 #include "base/value/value_codec.h"
 #include "storage/schema/named_syntax.h"
+#include "storage/table/embedded_vectors.h"
 #include "storage/table/row_hash.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/merge_rules.h"
@@ -236,11 +237,24 @@ class UndoDraft {
     return merged;
   }
 
+  /// The text of a node may have changed while it lacked the label of an index.
+  static Status follow_restored_labels(const MergedTable& table, Draft::Row& row) {
+    const schema::NodeType* const node = table.type().node();
+    if (node == nullptr || !row.before || !row.after ||
+        table::embeds_of(*node, row.before->row) == table::embeds_of(*node, *row.after))
+      return Unit{};
+    BRAID_ASSIGN(const MaybeRow earlier, table.row(kTheirs, row.after->id, {}));
+    const table::RowImage* const versions[] = {earlier ? &*earlier : nullptr, &row.before->row};
+    table::follow_texts(*node, versions, *row.after);
+    return Unit{};
+  }
+
   Status enter_rows(const MergedTables& tables, Draft& draft, Conflicts& conflicts) const {
     for (const auto& [key, outcome] : changes_.rows) {
       if (key.table == kDeclarations) continue;
       BRAID_ASSIGN(Draft::Row* const row, draft.row(key.table, key.id));
       BRAID_ASSIGN(row->after, resolve_row(tables.at(key.table), key.id, outcome.rows, conflicts));
+      BRAID_TRY(follow_restored_labels(tables.at(key.table), *row));
       BRAID_TRY(draft.hold(conflicts.take_new_bytes() + (row->after ? memory_of(*row->after) : 0)));
     }
     return Unit{};

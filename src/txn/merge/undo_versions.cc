@@ -6,6 +6,8 @@
 #include "base/value/convert.h"
 #include "storage/schema/default_value.h"
 #include "storage/schema/named_syntax.h"
+#include "storage/schema/vector_models.h"
+#include "storage/table/embedded_vectors.h"
 
 namespace braid::merge::undo {
 namespace {
@@ -123,7 +125,7 @@ Result<MaybeRow> Versions::row(Position commit, const RowKey& key) {
   const schema::Schema& schema = graph_.root().catalogs->schema_at(catalog);
   if (key.table == kDeclarations) {
     const schema::NamedDeclaration* const named = schema.named(key.id);
-    return named == nullptr ? MaybeRow() : MaybeRow(row_of(*named));
+    return named == nullptr ? MaybeRow() : MaybeRow(row_of(schema::without_record(*named)));
   }
   if (commit == Position{}) return MaybeRow();
   BRAID_TRY(check_ids(catalog, key.table));
@@ -135,6 +137,11 @@ Result<MaybeRow> Versions::row(Position commit, const RowKey& key) {
   const schema::RecordType& shown_type = *type(key.table).record;
   table::RowImage out = table::convert_row(*std::move(stored), *stored_type, shown_type);
   schema::fill_defaults(shown_type, out.values);
+  if (const schema::NodeType* const node = type(key.table).node();
+      node != nullptr && !node->embeds.empty()) {
+    table::clear_foreign_vectors(*schema.node_type(key.table),
+                                 schema::pair_properties(*stored_type, *node), *node, nullptr, out);
+  }
   return MaybeRow(std::move(out));
 }
 

@@ -20,6 +20,10 @@ Result<table::BuiltChanges> build_fetching(const commit::BuildFunction& build,
 commit::BuildFunction fetching_vectors(commit::BuildFunction build,
                                        const std::shared_ptr<embedding::VectorTable>& vectors);
 
+/// Lets a change that was built record the models of the first vectors that it has.
+Status record_models(const Writer& writer, const table::VectorGaps& gaps,
+                     commit::PreparedChange& change);
+
 /// Adds a remedy if the error reports that a required `@embed` vector is missing.
 Error with_embedding_remedy(const Error& error, const schema::Schema& schema, const Writer& writer);
 

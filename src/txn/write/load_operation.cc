@@ -158,7 +158,7 @@ class LoadAttempts {
   /// Removes the rows that the load skips, and adds the `@embed` vectors.
   Status prepare_rows(const table::Image& image, BadRows& bad_rows) {
     if (bad_rows.failure() != nullptr) return fail(*bad_rows.failure(), image, bad_rows);
-    BRAID_TRY(planned_.identify(image, options_.warn != nullptr));
+    BRAID_TRY(planned_.identify(image));
     BRAID_ASSIGN(const bool needs_vectors, LoadVectors::are_needed(rows_, catalog_->schema()));
     std::optional<LoadVectors> vectors = needs_vectors ? make_vectors(image) : std::nullopt;
     if (!options_.skip_bad_rows && (!vectors || writer_.options().embedder == nullptr)) {
@@ -202,7 +202,8 @@ class LoadAttempts {
     if (!LoadVectors::may_be_needed(rows_, catalog_->schema())) return std::nullopt;
     const table::Image* replaced = build_.mode == table::WriteMode::overwrite ? &image : nullptr;
     if (const RefreshLoad* const refresh = planned_.refresh()) replaced = &refresh->target();
-    return std::optional<LoadVectors>(std::in_place, writer_, options_, image, replaced);
+    return std::optional<LoadVectors>(std::in_place, writer_, options_, image, replaced,
+                                      rows_.stamps());
   }
 
   Status add_vectors(LoadVectors& vectors, BadRows& bad_rows) {
@@ -321,10 +322,12 @@ class LoadAttempts {
     BRAID_TRY(planned_.store(writer_, image, grown_, change));
     BRAID_ASSIGN(const auto marks, inputs_.marks());
     change.build = [marks, rows = all_, build = build_, reads = planned_.reads(), &budget = budget_,
-                    grown = grown_, kept_alive = catalog_](const table::Image& of) {
+                    grown = grown_, kept_alive = catalog_,
+                    gaps = vector_gaps_](const table::Image& of) {
       Result<table::BuiltChanges> built =
           table::build_changes(*rows, build, of, [&budget] { return budget.poll(); });
       if (built) built->footprint.add(reads);
+      if (built) built->counts.vector_gaps = gaps;
       if (built) built->marks.insert(built->marks.end(), marks.begin(), marks.end());
       if (built && grown != nullptr) grown->add_reads(built->footprint);
       return built;
@@ -355,6 +358,7 @@ class LoadAttempts {
     change.built.footprint.add(planned_.reads());
     if (grown_ != nullptr) grown_->add_reads(change.built.footprint);
     BRAID_TRY(planned_.store(writer_, image, grown_, change));
+    BRAID_TRY(record_models(writer_, vector_gaps_, change));
     if (staged.pins.empty() && change.catalog != nullptr) {
       change.build = [built = change.built](const table::Image&) -> Result<table::BuiltChanges> {
         return built;

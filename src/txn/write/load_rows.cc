@@ -83,6 +83,7 @@ Status LoadRows::take(std::vector<load::RowBlock> blocks, const env::Crew& crew)
     load::RowBlock& from = blocks[i];
     if (from.rows.size() == 0) continue;
     BRAID_TRY(texts_.add(size_, std::move(from.texts)));
+    stamps_.add(from.stamps);
     Block block;
     block.file = file_;
     block.first_row = size_;

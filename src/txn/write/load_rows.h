@@ -26,6 +26,7 @@
 #include "storage/fragments/fragment_store.h"
 #include "storage/table/change_builder.h"
 #include "storage/table/row_source.h"
+#include "storage/table/vector_stamps.h"
 #include "txn/write/load_texts.h"
 
 namespace braid::write {
@@ -74,6 +75,7 @@ class LoadRows {
   std::uint64_t element_bytes() const { return element_bytes_; }
   /// How many nodes, or edges, have ids that the client chose.
   std::size_t named(bool of_edges) const { return named_[of_edges ? 1 : 0]; }
+  table::VectorStamps& stamps() { return stamps_; }
   /// The types of the rows.
   const std::set<const schema::RecordType*>& types() const { return types_; }
   /// The types that empty tables overwrite.
@@ -164,6 +166,7 @@ class LoadRows {
   fragments::FragmentStore& store_;
   const std::uint64_t memory_bytes_max_;
   RowTexts texts_;
+  table::VectorStamps stamps_;
   std::function<Status()> check_limit_;
   std::vector<std::string> files_;
   /// The file whose rows are being added.

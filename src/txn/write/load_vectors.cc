@@ -69,20 +69,24 @@ Result<bool> LoadVectors::are_needed(LoadRows& rows, const schema::Schema& schem
 }
 
 LoadVectors::LoadVectors(const Writer& writer, const LoadOptions& options, table::Image image,
-                         const table::Image* replaced)
-    : options_(options), image_(std::move(image)) {
-  const auto poll = [&writer] { return writer.check_open(); };
-  if (replaced != nullptr)
-    replaced_.emplace(*replaced, options.memory_bytes / kVectorCacheDivisor, poll);
+                         const table::Image* replaced, table::VectorStamps& stamps)
+    : options_(options),
+      image_(std::move(image)),
+      stamps_(stamps),
+      stored_(replaced != nullptr ? *replaced : image_, options.memory_bytes / kVectorCacheDivisor,
+              [&writer] { return writer.check_open(); }),
+      is_replacing_(replaced != nullptr) {
   if (writer.options().embedder == nullptr) return;
-  vectors_.emplace(*writer.options().embedder, poll, options.memory_bytes);
+  vectors_.emplace(
+      writer.options().embedder.get(), [&writer] { return writer.check_open(); },
+      options.memory_bytes);
   vectors_->continue_after_refusals();
 }
 
 Result<Value::Vector> LoadVectors::vector_of(std::string_view text, std::string_view model,
                                              std::size_t dimensions) {
-  Result<Value::Vector> stored = replaced_ ? replaced_->vector_of(text, model, dimensions)
-                                           : Result<Value::Vector>(Value::Vector());
+  Result<Value::Vector> stored = is_replacing_ ? stored_.vector_of(text, model, dimensions)
+                                               : Result<Value::Vector>(Value::Vector());
   if (!stored || !stored->empty() || !vectors_) return stored;
   return vectors_->vector_of(text, model, dimensions);
 }
@@ -99,8 +103,9 @@ Status LoadVectors::assign(table::RowWrite& row, table::VectorGaps& gaps) {
   using Form = table::NodeWrite::Form;
   const Form form = options_.mode == LoadMode::kMerge ? Form::kPatch : Form::kWhole;
   BRAID_ASSIGN(const bool reads_stored,
-               table::assign_embedded_vectors(
-                   {*type, stored ? &stored->row : nullptr, row.assigned, form}, this, gaps));
+               table::assign_embedded_vectors({*type, stored ? &stored->row : nullptr, row.assigned,
+                                               form, nullptr, nullptr, &stored_},
+                                              this, gaps));
   relies_on_image_ = relies_on_image_ || (reads_stored && form == Form::kPatch);
   return Unit{};
 }
@@ -116,7 +121,7 @@ Status LoadVectors::fetch_group(std::span<const table::RowWrite> group, std::siz
   if (!vectors_) return Unit{};
   vectors_->trim(options_.memory_bytes / kVectorCacheDivisor);
   vectors_->begin_pass();
-  table::VectorGaps unused;
+  table::VectorGaps unused = gaps_;  // its models decide which vectors are requested
   for (std::size_t i = 0; i < group.size() && !options_.dry_run; ++i) {
     if (bad_rows.is_rejected(first_row + i)) continue;
     table::RowWrite copy = group[i];
@@ -163,10 +168,8 @@ Status LoadVectors::fill(LoadRows& rows, BadRows& bad_rows, ProgressCounter& pro
 }
 
 Status warn_of_gaps(const table::VectorGaps& gaps, const BadRows& bad_rows) {
-  if (gaps.missing > 0)
-    BRAID_TRY(bad_rows.warn({"missing_vectors", table::missing_vectors_warning(gaps.missing)}));
-  if (gaps.stale == 0) return Unit{};
-  return bad_rows.warn({"stale_vectors", table::stale_vectors_warning(gaps.stale)});
+  if (gaps.missing == 0) return Unit{};
+  return bad_rows.warn({"missing_vectors", table::missing_vectors_warning(gaps.missing)});
 }
 
 }  // namespace braid::write

@@ -14,10 +14,10 @@
 
 #include "storage/search/embedding/vector_table.h"
 #include "storage/table/image.h"
+#include "storage/table/stored_vectors.h"
 #include "txn/write/load_bad_rows.h"
 #include "txn/write/load_rows.h"
 #include "txn/write/progress_counter.h"
-#include "txn/write/stored_vectors.h"
 #include "txn/write/writer.h"
 
 namespace braid::write {
@@ -32,7 +32,7 @@ class LoadVectors final : private table::VectorSource {
   /// Requires: may_be_needed(). A row whose text is the same in `image` reuses its vector. So does
   /// a row whose text any node of `replaced` has, unless that is null.
   LoadVectors(const Writer& writer, const LoadOptions& options, table::Image image,
-              const table::Image* replaced);
+              const table::Image* replaced, table::VectorStamps& stamps);
 
   /// Lets the row be validated before its text is sent.
   Status add_placeholders(table::RowWrite& row);
@@ -48,6 +48,11 @@ class LoadVectors final : private table::VectorSource {
  private:
   Result<Value::Vector> vector_of(std::string_view text, std::string_view model,
                                   std::size_t dimensions) override;
+  std::string default_model() const override { return vectors_ ? vectors_->default_model() : ""; }
+  bool vouches_for_all() const override { return options_.given_vectors; }
+  std::optional<std::string> stamped_model(std::string_view text, const Value& vector) override {
+    return stamps_.model_of(text, vector);
+  }
   Status assign(table::RowWrite& row, table::VectorGaps& gaps);
   Status fetch_group(std::span<const table::RowWrite> group, std::size_t first_row,
                      const BadRows& bad_rows);
@@ -57,7 +62,10 @@ class LoadVectors final : private table::VectorSource {
   table::Image image_;
   /// Not set without an endpoint.
   std::optional<embedding::VectorTable> vectors_;
-  std::optional<StoredVectors> replaced_;
+  table::VectorStamps& stamps_;
+  /// Those of `replaced`, or else of the image.
+  table::StoredVectors stored_;
+  bool is_replacing_;
   /// The ordinal of the first row of the next group.
   std::size_t next_row_ = 0;
   std::vector<std::pair<std::size_t, Error>> refusals_;

@@ -23,7 +23,7 @@ Status read_plan(const LoadOptions& options, const schema::Schema& schema, Plann
   return rows.follow(schema);
 }
 
-Status PlannedAttempts::identify(const table::Image& image, bool warns) {
+Status PlannedAttempts::identify(const table::Image& image) {
   BRAID_TRY(settle_directions(rows_, image));
   if (rows_.refresh != nullptr) {
     BRAID_TRY(match_rows(rows_, image));
@@ -32,8 +32,7 @@ Status PlannedAttempts::identify(const table::Image& image, bool warns) {
     BRAID_TRY(rows_.refresh->survey(rows_, image));
     return rows_.refresh->borrow_endpoints(rows_, image);
   }
-  if (warns && !(rows_.plan.empty() && rows_.tables.empty()))
-    BRAID_TRY(warn_of_unplanned(rows_, image));
+  if (!rows_.plan.empty() || !rows_.tables.empty()) BRAID_TRY(warn_of_unplanned(rows_, image));
   return is_active() ? match_rows(rows_, image) : Unit{};
 }
 

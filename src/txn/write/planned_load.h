@@ -20,7 +20,7 @@ class PlannedAttempts {
   explicit PlannedAttempts(PlannedRows& rows) : rows_(rows) {}
 
   /// Before the rows are checked.
-  Status identify(const table::Image& image, bool warns);
+  Status identify(const table::Image& image);
   /// Before each attempt. Returns BuildOptions::derived.
   Result<std::shared_ptr<const table::DerivedEdges>> derive(const table::Image& image);
   /// Leaves only the rows that were read.

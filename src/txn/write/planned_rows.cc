@@ -44,8 +44,10 @@ Result<bool> PlannedRows::is_first_load(const table::Image& image, TableId table
 }
 
 Status PlannedRows::warn(const load::Warning& warning) {
-  const bool is_new =
-      warnings.insert(warning.file + '\n' + warning.column + '\n' + warning.kind).second;
+  const bool is_new = warnings
+                          .insert(warning.file + '\n' + warning.column + '\n' +
+                                  std::string(warning.kind.row().code))
+                          .second;
   return is_new ? bad_rows.warn(warning) : Unit{};
 }
 

@@ -165,7 +165,6 @@ Receipt to_receipt(const commit::Outcome& outcome, const std::string& key) {
   receipt.replayed = outcome.replayed;
   receipt.results = stored.results;
   receipt.vectors_missing = stored.counts.vector_gaps.missing;
-  receipt.vectors_stale = stored.counts.vector_gaps.stale;
   return receipt;
 }
 
@@ -181,6 +180,7 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
   const std::int64_t began_ns = env.clock.steady_ns();
   BRAID_ASSIGN(const bool is_inline,
                commit::prepare_inline(change, image, env.random, writer.options().inline_budget));
+  BRAID_TRY(record_models(writer, change.built.counts.vector_gaps, change));
   if (gateway.is_rehearsing()) return gateway.commit(std::move(change));
   change.is_build_measured = true;
   if (when_touched != WhenTouched::kPreparedAgain || image.is_restricted() ||

@@ -140,13 +140,13 @@ class Functions(GraphCase):
 
 
 class Warnings(GraphCase):
-    def test_comparison_that_never_matches_warns_on_standard_error(self):
+    def test_comparison_that_never_matches_is_refused_with_its_position(self):
         self.create("node P { k: I64 @key }", rows=())
         for command, text in ("query", "RETURN p"), ("mutate", "DELETE p"):
-            for key, warns in ("'1'", True), ("1", False):
+            for key, is_refused in ("'1'", True), ("1", False):
                 done = self.start(f"{command} --lang cypher -e", f"MATCH (p:P {{k: {key}}}) {text}")
-                self.assertEqual(done.returncode, 0, done.stderr)
-                self.assertEqual(b"warning: line 1, column 16" in done.stderr, warns, done.stderr)
+                self.assertEqual(done.returncode != 0, is_refused, done.stderr)
+                self.assertEqual(b"line 1, column 16" in done.stderr, is_refused, done.stderr)
 
 
 if __name__ == "__main__":

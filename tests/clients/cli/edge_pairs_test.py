@@ -134,9 +134,7 @@ class Constraints(PairsCase):
 class SchemaChanges(PairsCase):
     def test_widening_and_renaming_keep_the_edges(self):
         self.create(schema("Person -> Comment"), [likes("c"), *ROWS])
-        self.assertIn("format: 1\n", (self.graph / "FORMAT").read_text())
         self.apply(schema("Person -> Post, Person -> Comment"))
-        self.assertIn("format: 3", (self.graph / "FORMAT").read_text())
         self.load([likes("p")])
         self.apply(VIDEO + schema('Person -> Message @rename_from("Likes")', name="Loves")
                    .replace("node Post", 'node Story @rename_from("Post")'))

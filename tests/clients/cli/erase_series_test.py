@@ -40,7 +40,7 @@ class Series(TruncationCase):
                 self.assertNotIn(struct.pack(order + "d", PULSE), path.read_bytes(), path)
         self.verify()
         self.put("main", person(ANN))
-        self.assertEqual(self.json(f"series range pulse --node {ANN}")["rows"], [])
+        self.refused("not_found", f"series range pulse --node {ANN}")
 
     def test_a_series_is_erased_after_its_node_has_expired(self):
         self.create("schemaless", [person("ann"), person("bob")])

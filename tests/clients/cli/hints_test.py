@@ -45,13 +45,13 @@ class Hints(GraphCase):
         for key, mode in (("id", "merge"), ("shelf", "refresh")):
             with self.subTest(mode):
                 shelves = ["a", "b"] if key == "id" else ["a", "a"]
-                self.write_table([key, "price"], *([each, "$1.50"] for each in shelves))
+                self.write_table([key, "price"], *([each, "1 500"] for each in shelves))
                 self.create_schemaless()
                 self.assertNotIn(b"--mode", self.start(load + " --dry-run").stderr)
                 said = self.start(load).stderr.decode()
                 self.assertRegex(said, f"--rename 'price=price:double'.* --mode {mode}")
                 self.paste(load, f"--rename 'price=price:double' --mode {mode} --yes")
-                self.assertEqual(self.stored(), [{key: each, "price": 1.5} for each in shelves])
+                self.assertEqual(self.stored(), [{key: each, "price": 1500} for each in shelves])
 
     def test_rename_keeps_the_name(self):
         load = "load --data t.csv --type Item --header"
@@ -63,7 +63,15 @@ class Hints(GraphCase):
                 self.create_schemaless()
                 self.paste(load, self.hint(load + " --dry-run", "--rename"))
                 self.assertEqual(self.stored(),
-                                 [{"id": "a", name: "1.10"}, {"id": "b", name: "1.1"}])
+                                 [{"id": "a", name: 1.1}, {"id": "b", name: 1.1}])
+
+    def test_a_repeated_column_gets_a_name_of_its_own(self):
+        (self.folder / "t.csv").write_text("id,n,n\na,1,2\n")
+        for load in ("load --data t.csv --type Item", "load --data t.csv --type Item --infer"):
+            with self.subTest(load):
+                self.create_schemaless()
+                self.paste(load, self.hint(load, "--rename"))
+                self.assertEqual(self.stored(), [{"id": "a", "n": 1, "n_3": 2}])
 
     def test_json_rows_selects_the_array(self):
         load = "load --data t.json --type Item"

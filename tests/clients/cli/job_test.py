@@ -168,6 +168,25 @@ class BuiltIn(JobCase):
         self.assertEqual(self.query("MATCH (x) RETURN x.n, labels(x), x.core ORDER BY x.n"),
                          [(1, ["P", "Q"], 1), (2, ["P"], 1), (3, ["Q"], None)])
 
+    def test_a_schemaless_graph_refuses_the_names_that_no_row_has(self):
+        self.graph = self.folder / "free"
+        self.braid("init --schemaless")
+        self.mutate("main", "CREATE (:Page)-[:LINKS {cost: 1}]->(:Page)")
+        for words, meant in (
+                ("--algorithm pagerank --type Pgae", "Page"),
+                ("--external own --edge LNIKS", "LINKS"),
+                ('--algorithm degree --options {"weight":"cots","defaultWeight":1}', "cost")):
+            error = self.refused("type_error", f"job submit --write rank {words}")
+            self.assertIn(f"did you mean {meant}?", json.dumps(error))
+        self.assertEqual(self.states(), [])
+        self.json("job submit --external own --write rank")
+        self.assertIn(b"did you mean LINKS?", self.start("job stream 1 --edge LNIKS").stderr)
+
+    def test_an_undirected_type_counts_at_both_ends(self):
+        self.create(SCHEMA + "load edge Knows { undirected }", ROWS)
+        self.json("job submit --algorithm degree --write rank --run")
+        self.assertEqual(self.values("rank"), {"a": 2, "b": 2, "c": 3, "d": 1, "e": 0})
+
     def test_a_fenced_branch_needs_the_fence(self):
         self.json("mutate --fence 1:5 -e", 'insert Person { name: "a", age: 1 }')
         self.refused("stale_fence", "job submit --algorithm trianglecount --write part --run")

@@ -15,9 +15,6 @@ def record(text):
 
 
 class JsonProperty(GraphCase):
-    def format(self):
-        return (self.graph / "FORMAT").read_text().splitlines()[1]
-
     def test_values_are_read_back_from_the_log_and_from_files(self):
         values = [True, 1, 1.0, -0.0, 1e300, -2**63, 2**64 - 1, "", "é\0\n" * 100, [], {}, [None],
                   {"b": None, "a": [1, {"": 2.5}]}, {"$date": "kept as it is"}]
@@ -63,17 +60,6 @@ class JsonProperty(GraphCase):
         for declaration in ("Json @key", "Json @unique", "[Json]", 'Json @check("a")'):
             self.refused("type_error", "schema apply --schema -",
                          data=f"node A {{ a: {declaration} }}")
-
-    def test_the_format_is_raised_only_by_a_committed_json_property(self):
-        self.create(PLAIN, [node("a")])
-        self.refused("constraint_violation", "schema apply --schema -",
-                     data=SCHEMA.replace("?", ""))
-        self.assertEqual(self.format(), "format: 1")
-        self.apply(PLAIN + " node Other {}")
-        self.assertEqual(self.format(), "format: 2")
-        self.apply(SCHEMA)
-        self.braid("tag create v1")
-        self.assertEqual(self.format(), "format: 3")
 
     def test_the_property_is_dropped_but_not_converted(self):
         self.create(SCHEMA, [node("a", extra={"x": 1})])

@@ -20,21 +20,18 @@ class Marks(KillCase):
             stored.extractall(self.folder / "earlier")
         self.graph = shutil.move(self.folder / "earlier/g", self.folder / "upgraded")
         self.braid("optimize --accept-clock")
-        formats = set()
         for _ in self.each_kill(("pwrite", "sync"), "cleanup --keep 1 --yes", every=sized(7, 1)):
-            formats.add((self.graph / "FORMAT").read_text().split()[3])
             self.clean()
             self.braid("merge grant", status=4)
             self.braid("merge counter")
             self.assertEqual(self.query("MATCH (t:Topic) RETURN t.n AS n"), [(1,)])
             self.assertEqual(self.json("verify")["findings"], [])
-        self.assertEqual(formats, {"11", "12"})
 
     def test_a_graph_opens_after_a_write_of_its_new_format_has_failed(self):
         self.create(KEYED, ())
         stamp = self.graph / "FORMAT"
-        old = stamp.read_text()
-        new = old.replace("format: 1\ngraph: ", "format: 12\ngraph:")
+        new = stamp.read_text()
+        old = new.replace("format: 15\ngraph:", "format: 1\ngraph: ")
         self.assertNotEqual(old, new)
         for cut in range(old.index("format"), old.index("graph: ") + 8):
             stamp.write_text(new[:cut] + old[cut:])

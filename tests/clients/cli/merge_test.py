@@ -367,9 +367,10 @@ class Conflicts(GraphCase):
                          {"Bob": {"age": 41}, "Carol": {"age": 1}, "Dan": {}, "Eve": {}})
 
     def test_a_vector_and_its_source_are_one_cell(self):
-        self.create('node Person { name: String @key  text: String  v: Vector(2) @embed("text") }',
+        self.create('node Person { name: String @key  text: String '
+                    'v: Vector(2) @embed("text", given = true) }',
                     [node("A", text="old", v=[1, 0])], ["x"])
-        self.put("main", node("A", text="new", v=[1, 0]))
+        self.put("main", node("A", text="new", v=[2, 0]))
         self.put("x", node("A", text="old", v=[0, 1]))
         self.assertEqual([c[:2] for c in summary(self.merge("x", 4))], [("divergent_update", "A")])
         self.merge("x --strategy theirs")

@@ -71,7 +71,6 @@ class OmniGraph(GraphCase):
         schema = """node Person { name: String @key }
             edge Knows: Person -> Person { id: I32, src: String, dst: String?, @unique(src) }"""
         self.create(schema, [node("a"), node("b"), edge("a", "b", id=1, src="web") | {"id": "e"}])
-        self.assertIn("format: 4", (self.graph / "FORMAT").read_text(encoding="utf-8"))
         insert = 'insert Knows { from: "a", to: "b", id: 2, src: "%s" }'
         self.refused("constraint_violation", "mutate -e", insert % "web")
         self.mutate("main", insert % "mail")

@@ -143,7 +143,6 @@ class Outbox(GraphCase):
         }.items():
             for command in commands:
                 self.refused(code, f"outbox {command}")
-        self.assertIn("format: 1\n", (self.graph / "FORMAT").read_text())
 
 
 if __name__ == "__main__":

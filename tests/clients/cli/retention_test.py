@@ -28,9 +28,6 @@ class RetentionCase(TruncationCase):
         return [(one["kind"], one["name"], one.get("from_version"), one.get("to_version"))
                 for one in self.json(f"cleanup {options}").get("held_by", [])]
 
-    def disk_format(self):
-        return int((self.graph / "FORMAT").read_text().splitlines()[1].split()[1])
-
     def tagged(self):
         first = self.create(rows=[node("a", email=OLD), node("b"), edge("a", "b", id="ab")])
         self.braid("tag create v1")
@@ -44,7 +41,6 @@ class Tags(RetentionCase):
         between = self.churn()
         self.clean()
         self.assertEqual(set(self.holders(OLD, GONE)), {OLD})
-        self.assertEqual(self.disk_format(), 12)  # a branch from the tag needs the deletion marked
         for _ in range(2):
             self.verify()
             self.assert_expired(between)
@@ -91,7 +87,6 @@ class Tags(RetentionCase):
         for number in range(4):
             self.churn(text=GONE if number == 2 else OTHER)
         self.clean("--keep 100")
-        self.assertEqual(self.disk_format(), 6)
         self.clean()
         self.assertEqual(set(self.holders(OLD, GONE, OTHER)), {OLD})
 
@@ -154,15 +149,9 @@ class Tags(RetentionCase):
         for graph in (self.graph, self.folder / "copied", self.folder / "restored"):
             self.graph = graph
             self.drop_state()
-            self.assertEqual(self.disk_format(), 12)
             self.assertEqual(self.people("--at v1"), {"a": {"email": OLD}})
             self.assert_expired(between)
             self.verify()
-
-    def test_the_format_stays_while_no_version_lies_between(self):
-        self.tagged()
-        self.clean()
-        self.assertEqual(self.disk_format(), 6)
 
 
 class Branches(RetentionCase):
@@ -201,7 +190,6 @@ class Branches(RetentionCase):
         self.braid("branch delete side --yes")
         self.clean()
         self.assertEqual(set(self.holders(OLD, GONE)), {OLD})
-        self.assertEqual(self.disk_format(), 12)
         self.drop_state()
         self.assert_expired(between)
         self.assertEqual(self.values("email", "--at v1"), {"a": OLD})

@@ -29,9 +29,6 @@ class RowsCase(TruncationCase):
         self.assertNotIn("rows", receipt)
         self.assertRegex(done.stderr.decode(), f"rows_unavailable: .*{reason}")
 
-    def format(self):
-        return int((self.graph / "FORMAT").read_text().splitlines()[1].split()[1])
-
 
 class Replays(RowsCase):
     def test_each_kind_of_write_returns_its_first_rows(self):
@@ -96,7 +93,7 @@ class Replays(RowsCase):
         self.write(REVEAL, "braid-auto-1")
         self.assertEqual(len(self.write(large)["rows"][0]["all"]), 9000)
         self.write("CREATE (:Person {name: 'Dan'})", "plain")
-        self.assertEqual((self.format(), self.holders(SECRET)), (1, {}))
+        self.assertEqual(self.holders(SECRET), {})
         self.assert_unavailable(REVEAL, "not stored", "braid-auto-1")
         self.assert_unavailable(large, "not stored")
         self.assertNotIn("rows_unavailable", self.write("CREATE (:Person {name: 'Dan'})", "plain"))
@@ -114,7 +111,6 @@ class Replays(RowsCase):
         self.braid("backup saved")
         self.assertEqual(self.run_program([BRAID, "restore", "saved", "restored"]).returncode, 0)
         self.graph = self.folder / "restored"
-        self.assertEqual(self.format(), 10)
         self.assert_replays(REVEAL, [{"text": SECRET}])
 
 
@@ -158,15 +154,14 @@ class Removal(RowsCase):
 
 
 class Kills(RowsCase, KillCase):
-    def test_a_kill_around_the_upgrade_leaves_no_rows_in_an_older_format(self):
+    def test_a_retry_after_a_kill_has_the_rows(self):
         self.create()
         outcomes = set()
         for _ in self.each_kill(("pwrite", "sync"), "mutate --key k -e", BIRTHDAY):
-            before = self.format()
             retry = self.write(BIRTHDAY)
             self.assertEqual(retry["rows"], [{"age": 31}])
-            outcomes.add((before, retry["replayed"]))
-        self.assertEqual(outcomes, {(1, False), (10, False), (10, True)})
+            outcomes.add(retry["replayed"])
+        self.assertEqual(outcomes, {False, True})
 
 
 if __name__ == "__main__":

@@ -38,12 +38,11 @@ class SchemalessCase(GraphCase):
 
 
 class Loading(SchemalessCase):
-    def test_init_makes_a_graph_of_format_3_whose_schema_cannot_change(self):
+    def test_init_makes_a_graph_whose_schema_cannot_change(self):
         self.graph = self.folder / "new"
         self.braid("init --schemaless --schema -", status=2)
         self.braid("init --schemaless")
         self.braid("init --schemaless --if-not-exists")
-        self.assertIn("format: 3\n", (self.graph / "FORMAT").read_text())
         self.assertEqual(self.json("schema show")["schema"], "schemaless\n")
         self.refused("unsupported", "schema apply --schema -", data="node A {}")
         self.create()

@@ -147,7 +147,7 @@ def schemas(do):
     do("schema plan", schema=File(shown["schema"] + NOTES % ""))
     do("schema apply", schema=File(shown["schema"] + NOTES % ""))
     do("mutate", query="CREATE (:Note {name: 'a', text: 'words'})")
-    do("schema apply", schema=File(shown["schema"] + NOTES % '@embed("text")'), warns=1)
+    do("schema apply", schema=File(shown["schema"] + NOTES % '@embed("text")'))
     do("embed")
     do("schema propose")
 

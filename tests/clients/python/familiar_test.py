@@ -36,7 +36,6 @@ class Results(BranchesCase):
         self.start(f"UNWIND {texts} AS text CREATE (:N {{text: text}})",
                    "CREATE FULLTEXT INDEX t FOR (n:N) ON EACH [n.text] "
                    "OPTIONS {indexConfig: {`fulltext.analyzer`: 'cjk'}}", branches=())
-        self.assertIn("11", (self.path / "FORMAT").read_text(errors="replace"))
         words = {"上海": 0, '"了上海"': 0, "ワー": 1, "go": 1, "서울": 2, "海": 3, "ガス": 3}
         for options in ("{}", "{analyzer: 'cjk'}"):
             for word, number in words.items():

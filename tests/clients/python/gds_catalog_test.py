@@ -63,8 +63,6 @@ class Projecting(GdsCase):
         self.assertIn("000004", self.fails(
             braid.Error, self.rows,
             "CALL gds.graph.project('h', 'Low', 'R', {validateRelationships: true})").message)
-        with self.assertWarnsRegex(braid.QueryWarning, "no node has the label `Lo`"):
-            self.rows("CALL gds.graph.project('h', 'Lo', '*')")
 
     def test_groups_make_separate_projections_and_integers_need_no_nodes(self):
         self.draw("0>1")
@@ -101,7 +99,7 @@ class Projecting(GdsCase):
         self.assertEqual(list(self.stream("triangleCount", "triangleCount", maxDegree=2).values()),
                          [0, 0, -1, -1, 0, 0])
 
-    def test_paths_follow_the_projection_and_show_present_edges(self):
+    def test_paths_follow_the_projection_and_need_present_nodes(self):
         self.draw("0>1:5 0>1:2 1>2:2 0>2:9 2>3:1")
         self.project()
         text = """MATCH (a {k: 0}), (b {k: 3}), (c {k: 1})
@@ -109,7 +107,7 @@ class Projecting(GdsCase):
                                                        relationshipWeightProperty: 'w'})
             YIELD index, nodeIds, costs, path
             RETURN index, [n IN gds.util.asNodes(nodeIds) | n.k], costs,
-                   [r IN relationships(path) | r.w]"""
+                   [r IN relationships(path) | r.cost]"""
         self.assertEqual(self.rows(text),
                          [(0, [0, 1], [0, 2], [2]), (1, [0, 1, 2, 3], [0, 2, 4, 5], [2, 2, 1])])
         self.rows("MATCH (n {k: 2}) DETACH DELETE n")
@@ -185,6 +183,51 @@ class Lifetime(GdsCase):
         self.assertEqual(self.rows("MATCH (n) RETURN count(n.c)"), [(0,)])
         self.graph.delete_branch("side")
         self.assertEqual(self.names(self.graph.create_branch("side")), [])
+
+    def test_a_projection_is_listed_and_dropped_from_another_branch(self):
+        self.draw("0>1")
+        first = self.graph.log()[0].id
+        self.rows("CREATE (:N {k: 9})")
+        for view in (self.graph.create_branch("side"), self.graph.at(first)):
+            self.project(on=view)
+        self.assertEqual(self.rows("CALL gds.graph.drop('g', false) YIELD graphName"), [])
+        places = [place for place, in self.rows("CALL gds.graph.list('*') YIELD database")]
+        self.assertCountEqual([place.replace("/", "@").partition("@")[2] for place in places],
+                              ["side", first])
+        for place in places:
+            self.assertEqual(self.rows("CALL gds.graph.drop('g', true, $place) YIELD database",
+                                       place=place), [(place,)])
+        self.assertEqual(self.rows("CALL gds.graph.list('*') YIELD database"), [])
+
+    def test_a_projection_at_a_past_commit_ends_when_that_commit_expires(self):
+        self.draw("0>1")
+        self.project("kept")
+        commits = [self.graph.execute("CREATE (:Day)").receipt.commit for _ in range(3)]
+        self.project("past", on=self.graph.at(commits[0]))
+        listed = "CALL gds.graph.list('*') YIELD graphName"
+        self.graph.command("optimize")
+        self.assertCountEqual(self.rows(listed), [("kept",), ("past",)])
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.assertEqual(self.rows(listed), [("kept",)])
+
+    def test_an_actor_that_fills_the_quota_does_not_block_another(self):
+        script = """if True:
+            import braid, sys
+            text = "UNWIND range(1, 40000) AS i RETURN gds.graph.project($name, i, i + 1)"
+            listed = "CALL gds.graph.list() YIELD username, graphName"
+            with braid.serve(sys.argv[1]) as server:
+                greedy, modest = (braid.connect(server.url + "/graphs/g", token=server.auth(name)[1])
+                                  for name in ("greedy", "modest"))
+                try:
+                    for count in range(500):
+                        greedy.execute(text, {"name": f"p{count}"})
+                except braid.Error as error:
+                    assert error.code == "resource_limit", error
+                modest.execute(text, {"name": "mine"})
+                wanted = {("greedy", f"p{n}") for n in range(1, count)} | {("modest", "mine")}
+                assert set(map(tuple, server.graph.execute(listed))) == wanted"""
+        subprocess.run([sys.executable, "-c", script, self.folder / "g"], check=True,
+                       env=os.environ | {"BRAID_MEMORY_MIB": "128"})
 
     def test_a_write_is_one_commit_that_skips_deleted_nodes_and_can_be_undone(self):
         for schema in (None, SCHEMA):

@@ -157,9 +157,9 @@ class Equations(GdsCase):
             self.assertCountEqual(self.rows(
                 """MATCH (s:N {k: 2}) CALL gds.allShortestPaths.dijkstra.stream('g',
                      {sourceNode: s, relationshipWeightProperty: 'w'}) YIELD totalCost, path
-                   RETURN totalCost, [r IN relationships(path) | elementId(r)]"""), self.rows(
+                   RETURN totalCost, nodes(path), [r IN relationships(path) | r.cost]"""), self.rows(
                 """MATCH (s:N {k: 2}) CALL algo.shortestPaths(s, {weight: 'w'}) YIELD distance, path
-                   RETURN distance, [r IN relationships(path) | elementId(r)]"""))
+                   RETURN distance, nodes(path), [r IN relationships(path) | r.w]"""))
 
     def test_the_page_rank_of_gds_is_a_sum_of_steps(self):
         for edges in self.graphs():

@@ -46,7 +46,7 @@ class KeptKeysCase(ModelCase):
         if is_shredded:
             self.assert_shredded()
         else:
-            self.assertLess(self.stored_format(), 14)
+            self.assertEqual(self.shredded_files(), set())
 
     def check(self, graph=None, model=None):
         for rows in (self.nodes(graph, model), self.edges(graph, model)):
@@ -65,7 +65,6 @@ class KeptKeysCase(ModelCase):
 
     def check_to_the_end(self):
         """Also after a replay of the log, and after each kind of maintenance."""
-        self.assertEqual(self.stored_format(), 14)
         self.check()
         self.assert_verifies()
         self.graph.close()

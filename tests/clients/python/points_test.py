@@ -30,9 +30,6 @@ class Points(FolderCase):
     def value(self, expression, **parameters):
         return self.graph.query("RETURN " + expression, parameters)[0][0]
 
-    def is_format_8(self):
-        return "format: 8\n" in (self.path / "FORMAT").read_text()
-
     def test_expressions(self):
         for expression, expected in {
             "point({X: 1, y: -0.0})": Point(7203, 1, 0),
@@ -80,19 +77,6 @@ class Points(FolderCase):
                 self.assertEqual(self.value("COUNT { ({at: $p}) }", p=p), points.count(p))
             self.graph.command("optimize")
         self.graph.command("verify")
-
-    def test_only_a_stored_point_raises_the_format(self):
-        self.graph.mutate("CREATE ({text: $text}) RETURN point({x: 1, y: 2})",
-                          {"text": "\x1a" + str(POINTS[0])})
-        self.graph.command("optimize")
-        self.assertFalse(self.is_format_8())
-        with self.graph.transaction() as transaction:
-            transaction.execute("CREATE ()-[:T {route: $points}]->()", {"points": POINTS})
-        self.assertTrue(self.is_format_8())
-
-    def test_a_bulk_load_raises_the_format(self):
-        self.graph.load([{"at": POINTS[0] if i == 4500 else i} for i in range(5000)], "Place")
-        self.assertTrue(self.is_format_8())
 
     def test_a_conflict_is_resolved_with_a_point(self):
         self.graph.mutate("CREATE (:Place {at: 0})")

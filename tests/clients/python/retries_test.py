@@ -41,10 +41,6 @@ class Local(LocalCase):
                      pickle.loads(pickle.dumps(rows)).fetchall):
             self.fails(braid.GoneError, read)
 
-    def test_a_write_without_a_key_stores_no_rows(self):
-        self.assertEqual(self.graph.execute(BIRTHDAY).scalar(), 37)
-        self.assertNotIn("format: 10", (self.path / "FORMAT").read_text())
-
     def test_an_empty_input_overwrites_only_if_allowed(self):
         with self.assertWarnsRegex(braid.LoadWarning, "allow_empty"):
             self.assertIsNone(self.graph.load([], "Knows", mode="overwrite").commit)

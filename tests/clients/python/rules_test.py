@@ -90,7 +90,6 @@ class Rules(BranchesCase):
     def test_a_rule_is_declared_in_both_languages(self):
         line = "constraint hits on edge * (v) merge union"
         self.start(schema="node N {}\nedge E: N -> N { v: [I64]? }\n" + line)
-        self.assertIn("format: 12", (self.path / "FORMAT").read_text())
         [(statement,)] = self.rows("SHOW CONSTRAINTS YIELD createStatement")
         self.graph.execute("DROP CONSTRAINT hits")
         self.assertNotIn(line, self.graph.schema())

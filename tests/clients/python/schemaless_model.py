@@ -172,9 +172,6 @@ class ModelCase(FolderCase):
         self.graph.close()
         self.graph = self.enterContext(braid.open(self.serve(self.path).url))
 
-    def stored_format(self):
-        return int((self.path / "FORMAT").read_text().splitlines()[1].removeprefix("format: "))
-
     def files_with(self, text, pattern="**/*"):
         return {path for path in self.path.glob(pattern)
                 if path.is_file() and text in path.read_bytes()}
@@ -183,7 +180,6 @@ class ModelCase(FolderCase):
         return self.files_with(b"+packed+shredded", "objects/fragments/*/*.arrow")
 
     def assert_shredded(self, tables=1):
-        self.assertEqual(self.stored_format(), 14)
         self.assertGreaterEqual(len(self.shredded_files()), tables)
         self.assertGreaterEqual(len(self.files_with(b"BRAIDIX2", "objects/index/*/*.idx")), tables)
 

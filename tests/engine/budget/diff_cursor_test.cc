@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Pages of diffs against a model that holds every version of the graph as a map.
 #include <random>
+#include <set>
 #include <tuple>
 
 #include <fmt/ranges.h>
@@ -32,6 +33,8 @@ struct Model {
   std::string commit;
   std::string ant = "Ant";
   std::map<std::pair<Part, int>, ModelRow> rows = {};
+  /// The Zeds whose latest version, or last one before a deletion, has an odd value.
+  std::set<int> withheld = {};
 };
 struct Expected {
   Part part;
@@ -51,7 +54,7 @@ std::string line_of(const RowDiff& row) {
   const auto value = [](const std::optional<RowState>& side) -> std::int64_t {
     return side ? *side->properties.values.back().as<std::int64_t>() : -1;
   };
-  const std::string& to_type = (row.after ? row.after : row.before)->to_type;
+  const std::string to_type = (row.after ? row.after : row.before).value_or(RowState()).to_type;
   return line_of(row.kind, row.type, row.id, to_type, value(row.before), value(row.after));
 }
 
@@ -138,7 +141,16 @@ class DiffPages : public testing::TestWithParam<std::tuple<bool, bool>> {
     note(model, branch);
   }
 
+  void withhold_if_odd(const Model& latest, int number) {
+    const auto found = latest.rows.find({kZed, number});
+    if (!has_rules() || found == latest.rows.end() || found->second.v % 2 == 0) return;
+    for (std::vector<Model>* const earlier : {&versions_, &main_}) {
+      for (Model& version : *earlier) version.withheld.insert(number);
+    }
+  }
+
   void remove(Model& model, Part part, int number) {
+    if (part == kZed) withhold_if_odd(model, number);
     MutateOptions options;
     options.language = Language::kCypher;
     ASSERT_GOOD(graph_->mutate("MATCH (n) WHERE n.k = $k DETACH DELETE n",
@@ -182,6 +194,7 @@ class DiffPages : public testing::TestWithParam<std::tuple<bool, bool>> {
     }
     remove(model, kAnt, 4);
     write(model, all, 25);
+    for (int number = 0; number < kNumbers; ++number) withhold_if_odd(model, number);
   }
 
   static const ModelRow* visible(const Model& model, std::pair<Part, int> key) {
@@ -189,6 +202,7 @@ class DiffPages : public testing::TestWithParam<std::tuple<bool, bool>> {
     if (found == model.rows.end()) return nullptr;
     const auto [part, number] = key;
     if (part == kZed && has_rules() && found->second.v % 2 != 0) return nullptr;
+    if (part == kZed && model.withheld.contains(number)) return nullptr;
     if (part >= kZedToZed && (visible(model, {kZed, number}) == nullptr ||
                               visible(model, target_of(part, number)) == nullptr))
       return nullptr;
@@ -217,11 +231,22 @@ class DiffPages : public testing::TestWithParam<std::tuple<bool, bool>> {
     return row;
   }
 
+  /// What the feed has for a withheld row that the commit hid or deleted.
+  static std::optional<Expected> bare_deletion(Model from, Model to, Part part, int number) {
+    from.withheld.clear();
+    to.withheld.clear();
+    std::optional<Expected> row = change_of(from, to, part, number);
+    if (!row || row->kind != Kind::kDeleted) return std::nullopt;
+    row->line = line_of(row->kind, row->type, row->id, "", -1, -1);
+    return row;
+  }
+
   static Lines expected(const Model& from, const Model& to, const DiffSelection& selection) {
     std::vector<Expected> rows;
     for (const Part part : {kZed, kAnt, kZedToZed, kZedToAnt}) {
       for (int number = 0; number < kNumbers; ++number) {
-        const std::optional<Expected> row = change_of(from, to, part, number);
+        std::optional<Expected> row = change_of(from, to, part, number);
+        if (!row && selection.deletes_withheld_rows) row = bare_deletion(from, to, part, number);
         if (!row || !(part < kZedToZed ? selection.has_nodes : selection.has_edges)) continue;
         if (!selection.kinds.empty() && std::ranges::count(selection.kinds, row->kind) == 0)
           continue;
@@ -347,7 +372,8 @@ TEST_P(DiffPages, FeedInPagesAndEachCommitThenTheChangesOfTheModel) {
                                            return Unit{};
                                          }));
     EXPECT_EQ(lines, expected(parent, model, selection));
-    EXPECT_EQ(fed[model.commit], expected(parent, model, selection));
+    EXPECT_EQ(fed[model.commit],
+              expected(parent, model, {.order = selection.order, .deletes_withheld_rows = true}));
     parent = model;
   }
 }

@@ -4,6 +4,7 @@
 #include <map>
 #include <random>
 #include <set>
+#include <span>
 
 #include "engine/row_security/fixture.h"
 
@@ -69,28 +70,38 @@ class Library {
     }
   }
 
-  /// Returns whether this made a commit.
-  bool store(Graph& graph, bool only_visible) const {
-    GraphContent content{{{{"Tag"}, {{"name", "t"}}, "t"}}};
-    std::set<std::string> present{"t"};
+  /// Its nodes and edges by id, each with whether its own rules hide it.
+  std::map<std::string, bool> verdicts() const {
+    std::map<std::string, bool> is_hidden;
     for (const auto& [name, doc] : docs_) {
       const std::int64_t rank = *doc.properties.at("rank").as<std::int64_t>();
-      if (only_visible && doc.properties.at("owner") != Value("ann") && rank != 1 && rank != 2)
-        continue;
-      content.nodes.push_back(doc);
-      present.insert(name);
+      is_hidden[name] = doc.properties.at("owner") != Value("ann") && rank != 1 && rank != 2;
     }
     for (const auto& [id, edge] : edges_) {
-      if (!present.contains(edge.from.id) || !present.contains(edge.to.id)) continue;
-      if (only_visible && edge.type == "Cites" &&
-          edge.properties.at("level") == Value(std::int64_t{3}))
-        continue;
-      content.edges.push_back(edge);
+      if (!has_node(edge.from.id) || !has_node(edge.to.id)) continue;
+      is_hidden[id] = edge.type == "Cites" && edge.properties.at("level") == Value(std::int64_t{3});
+    }
+    return is_hidden;
+  }
+
+  /// Returns whether this made a commit.
+  bool store(Graph& graph, const std::set<std::string>& omitted = {}) const {
+    GraphContent content{{{{"Tag"}, {{"name", "t"}}, "t"}}};
+    const auto is_stored = [&](const std::string& id) {
+      return has_node(id) && !omitted.contains(id);
+    };
+    for (const auto& [name, doc] : docs_) {
+      if (is_stored(name)) content.nodes.push_back(doc);
+    }
+    for (const auto& [id, edge] : edges_) {
+      if (is_stored(edge.from.id) && is_stored(edge.to.id) && !omitted.contains(id))
+        content.edges.push_back(edge);
     }
     return must(graph.replace(content, must(graph.read()).version())).commit.has_value();
   }
 
  private:
+  bool has_node(const std::string& id) const { return id == "t" || docs_.contains(id); }
   unsigned pick(unsigned count) { return static_cast<unsigned>(random_() % count); }
 
   AddNode document(const std::string& name, unsigned number) {
@@ -114,6 +125,29 @@ class Library {
   std::map<std::string, AddEdge> edges_;
 };
 
+/// The rows of a version that are hidden there, in the last version, or just before a deletion.
+std::set<std::string> hidden_in(std::span<const Library> from_version) {
+  std::set<std::string> hidden;
+  for (std::size_t i = 0; i < from_version.size(); ++i) {
+    const bool is_last = i + 1 == from_version.size();
+    const auto next = is_last ? std::map<std::string, bool>() : from_version[i + 1].verdicts();
+    for (const auto& [id, is_hidden] : from_version[i].verdicts()) {
+      if (is_hidden && (i == 0 || !next.contains(id))) hidden.insert(id);
+    }
+  }
+  return hidden;
+}
+
+/// Stores the visible rows of each version. Returns whether the last one made a commit.
+bool store_visible(Graph& graph, std::span<const Library> versions) {
+  bool has_changed = false;
+  for (std::size_t i = 0; i < versions.size(); ++i) {
+    has_changed = versions[i].store(graph, hidden_in(versions.subspan(i)));
+    if (i == 0) must(graph.create_tag("first"));
+  }
+  return has_changed;
+}
+
 Lines last_commit(const Graph& graph) {
   Lines lines;
   for (const RowChange& row : must(graph.show("main")).rows) {
@@ -133,6 +167,7 @@ std::vector<RowDiff> all_history(const Graph& graph) {
   std::vector<RowDiff> rows = must(graph.diff("first", "main")).rows;
   for (const FeedPage::Entry& entry : must(graph.feed()).entries)
     rows.insert(rows.end(), entry.changes.rows.begin(), entry.changes.rows.end());
+  std::erase_if(rows, [](const RowDiff& row) { return !row.before && !row.after; });  // only an id
   for (int i = 0; i < 4; ++i) {
     for (const RowName& name :
          {RowName{"Doc", fmt::format("d{}", i)}, RowName{"Has", fmt::format("hasd{}", i), true}}) {
@@ -163,15 +198,15 @@ void compare_histories(unsigned seed, bool is_typed) {
   const Graph ann = restricted(whole, rules);
   const Graph bob = restricted(whole, rules, "bob");
   Library library(seed, is_typed);
+  std::vector<Library> versions;
   for (int round = 0; round < 5; ++round) {
     SCOPED_TRACE(fmt::format("seed {}, round {}", seed, round));
     library.change(round == 0 ? 36 : 8);
-    ASSERT_TRUE(library.store(whole, false));
-    const bool has_changed = library.store(visible, true);
-    if (round == 0) {
-      must(whole.create_tag("first"));
-      must(visible.create_tag("first"));
-    }
+    ASSERT_TRUE(library.store(whole));
+    if (round == 0) must(whole.create_tag("first"));
+    versions.push_back(library);
+    visible = must(Graph::in_memory(is_typed ? kLibrary : kSchemaless));
+    const bool has_changed = store_visible(visible, versions);
     if (round % 2 == 1) must(whole.optimize());
     // The views that other callers have cached must not serve this one.
     const std::string edges = "MATCH (a)-->(b) RETURN a.name, b.name";

@@ -175,6 +175,8 @@ class Formats(GraphFileCase):
                 ("parse_error", matrix + "2 2 2\n1 2 1\n"),
                 ("parse_error", matrix + "1 2\n"),
                 ("resource_limit", matrix + "9999999999 9999999999 0\n"),
+                ("parse_error", '{"nodes": [{"id": 1}], "links": [{"source": 1, "target": 1}],\n'
+                                '"edges": [{"source": 1, "target": 1, "w": 2}]}'),
                 ("parse_error", '{"nodes": [{"id": 1}],\n"links": [{"source": 1, "target": 1}')]:
             with self.subTest(text=text[:90]):
                 self.write(text)

@@ -28,8 +28,8 @@ Graph two_sales() {
   return graph;
 }
 
-std::vector<std::string> warnings_of(const Graph& graph, const std::string& text,
-                                     const Parameters& parameters = {}) {
+std::vector<Warning> warnings_of(const Graph& graph, const std::string& text,
+                                 const Parameters& parameters = {}) {
   EXPECT_TRUE(graph.read()->prepare(text, Language::kCypher).ok()) << text;
   return query_warnings(*graph.read(), text, parameters, Language::kCypher);
 }
@@ -64,7 +64,7 @@ TEST(TypedComparisons, DatesAndInstantsCompareInUtc) {
     for (const auto& [test, keys] : cases) {
       const std::string text = "MATCH (s:Sale) WHERE " + test + " RETURN s.k ORDER BY s.k";
       EXPECT_EQ(run(graph, text, given), keys) << test;
-      EXPECT_EQ(warnings_of(graph, text, given), std::vector<std::string>()) << test;
+      EXPECT_TRUE(warnings_of(graph, text, given).empty()) << test;
     }
     ASSERT_GOOD(graph.optimize({}));
   }

@@ -15,7 +15,8 @@ class EmptyAnswers(DriverCase):
         self.driver.execute_query("CREATE (:Order {id: 1})-[:By]->(:Customer {id: 7})")
         judge = "schema" if schema else "graph"
         expected = [f"the {judge} has no edge (:Customer)-[:By]->(:Order), "
-                    "but it has (:Order)-[:By]->(:Customer); reverse the arrow"]
+                    "but it has (:Order)-[:By]->(:Customer); reverse the arrow "
+                    "[note: reversed_arrow]"]
         for text in [QUERY, QUERY.replace("RETURN count(*) AS n", "MATCH (n) DETACH DELETE n")]:
             for summary in [self.driver.execute_query(text).summary,
                             self.session.run(text).consume()]:

@@ -64,11 +64,48 @@ class GdsTest(DriverCase):
         session.execute_read(rows, "CALL gds.wcc.mutate('g', {mutateProperty: 'c'})")
         self.assertEqual(len(rows(session, "CALL gds.graph.nodeProperty.stream('g', 'c')")), 60)
         self.assert_fails("ClientError.Security.Forbidden", execute, self.eve, WRITE)
-        self.assertEqual(execute(self.driver, NAMES), [])
-        self.assert_fails("ClientError", execute, self.driver,
+        self.assertEqual(execute(self.bob, NAMES), [])
+        self.assert_fails("ClientError.Security.Forbidden", execute, self.bob,
                           "CALL gds.graph.drop('g', true, '', 'eve')")
         for text in (NATIVE + " YIELD nodeCount CREATE ()", WRITE + " FINISH"):
             self.assert_fails("ClientError.Security.Forbidden", execute, self.max, text)
+
+    def test_an_administrator_lists_and_drops_the_projections_of_all_actors(self):
+        execute(self.driver, "CALL braid.branch.create('side')")
+        execute(self.eve, NATIVE, "shop/side")
+        execute(self.bob, NATIVE)
+        listed = "CALL gds.graph.list() YIELD username, database"
+        self.assertEqual(execute(self.driver, listed), [["bob", "shop"], ["eve", "shop/side"]])
+        self.assertEqual(execute(self.driver, "CALL gds.graph.drop('g', false)"), [])
+        self.assert_fails("ClientError", execute, self.driver, "CALL gds.graph.drop('g')")
+        for arguments, owner in (("'g', true, '', 'eve'", "eve"), ("'g'", "bob")):
+            self.assertEqual(execute(self.driver, f"CALL gds.graph.drop({arguments}) "
+                                     "YIELD username"), [[owner]])
+        self.assertEqual(execute(self.driver, listed), [])
+
+    def test_a_name_that_only_hidden_rows_have_is_unknown_and_never_suggested(self):
+        def refusal(text):
+            with self.assertRaises(neo4j.exceptions.ClientError) as caught:
+                execute(self.bob, text)
+            return caught.exception.message
+
+        calls = [call % name for name in ("Secret", "Secrte") for call in (
+            "CALL algo.wcc({labels: '%s'})", "CALL algo.wcc({types: '%s'})",
+            "CALL algo.degree({weight: '%s', defaultWeight: 1})",
+            "CALL gds.graph.project('g', 'N', 'R', {nodeProperties: '%s'})")]
+        before = [refusal(call) for call in calls]
+        execute(self.driver, """MATCH (a:N {k: 3}), (b:N {k: 1}) SET a:Secret, a.Secret = 1
+                                CREATE (a)-[:Secret {Secret: 1}]->(b)""")
+        self.assertEqual([refusal(call) for call in calls], before)
+
+    def test_a_path_reaches_the_driver_with_its_costs(self):
+        execute(self.driver, "MATCH (a:N {k: 1}), (b:N {k: 2}) "
+                "RETURN gds.graph.project('g', a, b, {relationshipProperties: {w: 2.5}})")
+        [[path]] = execute(self.driver, """MATCH (a:N {k: 1}), (b:N {k: 2})
+            CALL gds.shortestPath.dijkstra.stream('g', {sourceNode: a, targetNode: b,
+                relationshipWeightProperty: 'w'}) YIELD path RETURN path""")
+        self.assertEqual([(r.start_node["k"], r.end_node["k"], r["cost"]) for r in path],
+                         [(1, 2, 2.5)])
 
     def test_discarded_and_unread_results_have_their_effects(self):
         session = self.new_session(fetch_size=1)
@@ -110,7 +147,8 @@ class GdsTest(DriverCase):
             execute(driver, NATIVE)
         self.write_file("policy.yaml", POLICY % 2)
         self.wait_until(lambda: execute(self.bob, "MATCH (n) RETURN count(n)") == [[30]])
-        self.assertEqual((execute(self.bob, NAMES), execute(self.driver, NAMES)), ([], [["g"]]))
+        self.assertEqual((execute(self.bob, NAMES), execute(self.driver, NAMES + ", username")),
+                         ([], [["g", "ada"]]))
 
     def test_statements_that_lose_conflicts_change_the_catalog_once(self):
         done = threading.Event()

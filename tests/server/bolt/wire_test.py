@@ -289,10 +289,12 @@ class Statements(WireCase):
         self.assertEqual(self.query("CALL braid.branch.diff('draft') YIELD before, after"),
                          [({"@labels": ["P"]}, {"@labels": ["Admin", "P"]})])
 
-    def test_a_misspelt_key_gives_a_warning(self):
-        result = self.connect().run("CREATE (:Person {name: 'Dan'})",
-                                    tx_metadata={"idempotencyKey": "k", "app": "shop"})
-        self.assertIn("`idempotency_key`", result.summary["statuses"][0]["description"])
+    def test_a_write_with_a_misspelt_key_is_refused(self):
+        client, metadata = self.connect(), {"idempotencyKey": "k", "app": "shop"}
+        with self.failure("ClientError.Request.Invalid", "`idempotency_key`"):
+            client.run("CREATE (:Person {name: 'Dan'})", tx_metadata=metadata)
+        count = "MATCH (p:Person {name: 'Dan'}) RETURN count(*)"
+        self.assertEqual(self.connect().run(count, tx_metadata=metadata).rows, [[0]])
 
     def test_the_schema_can_be_drawn(self):
         for name in ("db.schema.visualization", "apoc.meta.graph"):

@@ -156,7 +156,7 @@ class Policies(GraphCase):
             self.assertEqual(self.explain("x", "--branch", name)["decision"], "deny")
 
     def test_printed_cedar_passes_cedars_validator(self):
-        self.save(rules=[rule("a", "read", branch_scope="unprotected", graphs=["shop"])])
+        self.save(rules=[rule("a", "read", branches=["x*"], graphs=["shop"])])
         self.save(self.policy("validate", "--cedar")["cedar"], "policy.cedar")
         self.decides("allow ada read graph=shop branch=x\ndeny ada read graph=other branch=x")
 
@@ -210,6 +210,20 @@ class Policies(GraphCase):
              cedar("permit", 'when { principal == Actor::"ada" }')),
             ("no rule of this", cedar("forbid", 'when { context.own_patterns.contains("$actor") }'),
              cedar("permit", 'when { context.own_patterns.contains("$actor") }')),
+            ("no branch is protected",
+             {"rules": [rule("a", "branch_merge", "deny", target_branch_scope="protected")]},
+             {"rules": [rule("a", "change", "deny", branch_scope="unprotected")]}),
+            ("no branch is protected", {"rules": [rule("a", "change", branch_scope="unprotected")]},
+             {"rules": [rule("a", "read", branch_scope="protected")]}),
+            ("no branch is protected", cedar("forbid", "when { context.is_protected }"),
+             cedar("permit", "when { context.is_protected }")),
+            ("the branch main", {"rules": [rule("a", "change", "deny", branches=["Main"])]},
+             {"rules": [rule("a", "change", branches=["Main"])]}),
+            ("the branch main", cedar("forbid", 'when { context.target_branch == "master" }'),
+             cedar("permit", 'when { context.branch like "MAIN*" }')),
+            ("the branch main", {"protected_branches": ["mian"],
+                                 "rules": [rule("a", "change", "deny", branch_scope="protected")]},
+             {"protected_branches": ["mian"]}),
         ]:
             with self.subTest(expected):
                 self.save(**refused)
@@ -219,13 +233,56 @@ class Policies(GraphCase):
         self.save(protected_branches=["$actor/final"])
         self.invalid("protected_branches[0]")
 
+    def test_a_branch_may_resemble_main_on_purpose(self):
+        for branches in (["main", "maint"], ["*maint*"]):
+            self.save(rules=[rule("a", "change", "deny", branches=branches)])
+            self.assertEqual(self.start_policy("validate").stderr, b"")
+
+    def test_a_misspelt_graph_is_an_error_where_it_restricts(self):
+        for graphs in (["shpo"], ["Shop*"]):
+            self.save(rules=[rule("a", "read", "deny", graphs=graphs)])
+            self.invalid("misses", "--graph", "shop.braid")
+        for graphs in (["notes"], ["*shops"], ["shop", "shops"]):
+            self.save(rules=[rule("a", "read", "deny", graphs=graphs)])
+            self.warned("no graph", "--graph", "shop.braid")
+
+    def test_a_condition_that_cannot_match_is_an_error_if_it_shows_rows(self):
+        (self.folder / "s.pg").write_text(
+            "node Doc { level: enum(open, secret)  tags: [String] } node Draft { n: I64 }")
+        for condition, status in {
+            "row.level <> 'secrte'": 1, "NOT row.level IN ['open', 'secrte']": 1,
+            "NOT 'secrte' = row.level": 1, "NOT row.level STARTS WITH 'secrt'": 1,
+            "CASE row.level WHEN 'secrte' THEN false ELSE true END": 1, "NOT row:Drfat": 1,
+            "row.level = 'opne'": 0, "NOT row.level <> 'opne'": 0, "row.level <> 2": 0,
+            "row.level <> 'secret' AND NOT 'x' IN row.tags AND NOT row:Draft": 0,
+        }.items():
+            self.save(row_rules=[{"actors": "*", "type": "Doc", "where": condition}])
+            done = self.start_policy("validate", "--schema", "s.pg")
+            self.assertEqual(done.returncode, status, (condition, done))
+
+    def test_a_misspelt_name_of_a_schemaless_graph_is_an_error_if_it_shows_rows(self):
+        self.run_program([BRAID, "init", "open", "--schemaless"])
+        self.run_program([BRAID, "mutate", "open", "-e",
+                          "CREATE (:Doc:Secret {secret: true})-[:CITES]->(:Doc)"])
+        for (label, condition), status in {
+            ("Docs", "true"): 1, ("doc", "true"): 1, ("Cites", "true"): 1, ("Diary", "true"): 0,
+            ("Doc", "row.secrte IS NULL"): 1, ("Doc", "NOT coalesce(row.secrte, false)"): 1,
+            ("Doc", "CASE WHEN row.secrte THEN false ELSE true END"): 1,
+            ("Doc", "NOT row:Secrte"): 1, ("Doc", "NOT 'Secrte' IN labels(row)"): 1,
+            ("Doc", "NOT row.secrte"): 0, ("Doc", "row.secrte IS NOT NULL"): 0,
+            ("Doc", "coalesce(row.secrte, false)"): 0, ("Doc", "row:Secrte"): 0,
+            ("Doc", "row.deleted IS NULL"): 0,
+            ("Doc", "row.secrets IS NULL AND row.secret IS NULL"): 0,
+        }.items():
+            self.save(row_rules=[{"actors": "*", "type": label, "where": condition}])
+            done = self.start_policy("validate", "--graph", "open")
+            self.assertEqual(done.returncode, status, (label, condition, done))
+
     def test_doubtful_names_are_warnings(self):
         for expected, fields in {
-            "does not match the branch main": {"protected_branches": ["Main"]},
-            "no branch is protected": {"rules": [rule("a", "change", branch_scope="unprotected")]},
             "did you mean $actor": {
                 "row_rules": [{"actors": "*", "type": "T", "where": "row.owner = $actr"}]},
-            "did you mean shop": {"rules": [rule("a", "read", "deny", graphs=["shpo"])]},
+            "did you mean shop": {"rules": [rule("a", "read", graphs=["shpo"])]},
         }.items():
             with self.subTest(expected):
                 self.save(**fields)

@@ -54,17 +54,14 @@ class FenceCase(IdentityCase):
 
 
 class Clearing(FenceCase):
-    def format(self):
-        return int((self.graph / "FORMAT").read_text().split()[3])
-
     def test_a_clear_is_audited_and_a_retry_leaves_a_newer_fence(self):
-        self.create(SCHEMA, [ROW])  # without a branch, which raises the format
+        self.create(SCHEMA, [ROW])
         head = self.bump("--fence 9:18446744073709551615")
         error = self.refused("stale_fence", "mutate --lang cypher -e", BUMP)
         self.assertIn("braid fence clear", error["details"]["remedy"])
         clear = "fence clear --branch main --as operator --purpose mistake --key k"
         first = self.json(clear)
-        self.assertEqual((self.fences(), self.commits()[0], self.format()), ({}, head, 9))
+        self.assertEqual((self.fences(), self.commits()[0]), ({}, head))
         self.bump()
         self.bump("--fence 1:1")
         self.assertEqual(self.json(clear), first | {"replayed": True})
@@ -86,7 +83,7 @@ class Clearing(FenceCase):
             self.refused("not_found", f"fence clear --key k {target}")
         for target in ("", "--domain kv", "--scope s", "--branch main --domain kv --scope s"):
             self.braid(f"fence clear {target}", status=2)
-        self.assertEqual((self.fences(), self.format()), ({"main": "1:1"}, 1))
+        self.assertEqual(self.fences(), {"main": "1:1"})
 
     @extended
     def test_a_clear_survives_rebuilds_truncation_and_copies(self):
@@ -108,10 +105,6 @@ class Clearing(FenceCase):
             for graph in (*(self.folder / f"{stage}{n}" for n in "123"), original):
                 self.graph = graph
                 self.assertEqual(self.fences(), {"main": "7:7"})
-                if graph.name.endswith("3"):  # without a FORMAT file, the number can rise
-                    self.assertGreaterEqual(self.format(), 12)
-                else:
-                    self.assertEqual(self.format(), 12)  # the graph has a branch
                 self.assertEqual(
                     [(row["actor"], row["fence"]) for row in self.json("fence log")["rows"]],
                     [("operator", "3:3"), ("operator", "2:2")])

@@ -3,6 +3,7 @@
 
 import contextlib
 import json
+import shutil
 import signal
 import subprocess
 import unittest
@@ -88,14 +89,14 @@ class Names(PolicyCase):
         self.program("mutate", "open", "-e", "CREATE (:Note {secret: true})")
         self.launch(
             graphs=[self.graph, "open"], groups={"temps": [], "staff": ["ann", "anne"]},
-            rules=[EVERYTHING, rule("a", "export", "deny", {"group": "temps"}, graphs=["shpo"]),
+            rules=[EVERYTHING, rule("a", "export", "deny", {"group": "temps"}, graphs=["depot"]),
                    rule("b", "read", "deny", {"tenant": "acme"})],
-            row_rules=[{"actors": {"group": "staff"}, "type": "note", "graphs": ["open"],
+            row_rules=[{"actors": {"group": "staff"}, "type": "Diary", "graphs": ["open"],
                         "where": "row.secrte IS NULL OR row.secret = $clearance"}])
         warnings = self.logged("policy_warning")
         self.assertEqual(
             sorted(message.split('"')[1] for message in warnings),
-            ["acme", "clearance", "default/anne", "default/temps", "note", "secrte", "shpo"])
+            ["Diary", "acme", "clearance", "default/anne", "default/temps", "depot", "secrte"])
 
     def test_a_comparison_that_can_never_match_is_reported(self):
         self.launch(row_rules=own_rows(where="row.owner <> 2"))
@@ -135,6 +136,93 @@ class Names(PolicyCase):
         for path, status in {"/healthz": 200, "/readyz": 200, "/openapi.json": 403,
                              "schema": 403, "/nowhere": 403}.items():
             self.get(path, status=status, headers={"Host": "node-7:8080"}, token="token-ann")
+
+
+class Slips(PolicyCase):
+    """A misspelt name that would grant more makes the policy invalid."""
+
+    def open_graph(self):
+        self.graph = self.folder / "open"
+        self.program("init", self.graph, "--schemaless")
+
+    def add_note(self, *words):
+        done = self.program("mutate", self.graph, *words, "-e",
+                            "CREATE (:Note {slug: 'of-bob', owner: 'bob'})")
+        self.assertEqual(done.returncode, 0, done)
+
+    def refused_start(self, expected, **fields):
+        policy = self.save(**fields)
+        done = self.program("serve", self.graph, "--listen", "127.0.0.1:0", "--policy", policy,
+                            "--identities", self.write_identities(ann={"groups": ["temp"]}))
+        self.assertEqual(done.returncode, 1)
+        self.assertIn(expected, done.stderr.decode())
+
+    def test_a_misspelt_actor_group_or_graph_stops_the_start(self):
+        def denial(**fields):
+            return [EVERYTHING, rule("no", "read", "deny", **fields)]
+
+        self.refused_start('misses "ann"', rules=denial(actors={"actor": "anne"}))
+        self.refused_start('misses "ann"', rules=denial(actors={"group": "new"}),
+                           groups={"new": ["Ann"]})
+        self.refused_start('misses "temp"', rules=denial(actors={"group": "temps"}),
+                           groups={"temps": []})
+        self.refused_start('misses "shop"', row_rules=own_rows(graphs=["shpo"]))
+        self.launch(rules=denial(actors={"actor": "anne"}), groups={"staff": ["ann", "anne"]})
+        self.assertEqual(self.slugs(), ["of-ann", "of-bob"])
+
+    def test_an_edit_with_a_misspelt_actor_refuses_until_that_actor_exists(self):
+        self.launch()
+        self.save(rules=[EVERYTHING, rule("no", "read", "deny", {"actor": "anne"})])
+        self.wait_until(lambda: "anne" in "".join(self.logged("policy_invalid")))
+        self.assertEqual((self.slugs(), self.readiness()), (503, (503, ["policy_invalid"])))
+        self.write_identities(ann={}, anne={})
+        self.wait_until(lambda: self.slugs() == ["of-ann", "of-bob"])
+
+    def test_a_misspelt_label_stops_the_start_wherever_the_rows_are(self):
+        self.open_graph()
+        self.program("branch", "create", self.graph, "draft")
+        self.add_note("--branch", "draft")
+        for _ in range(2):
+            self.refused_start('misses "Note"', row_rules=own_rows(type="Notes"))
+            self.program("optimize", self.graph)
+        done = self.program("mcp", self.graph, "--as", "ann", "--policy", "policy.yaml")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn(b'misses "Note"', done.stderr)
+        self.launch(row_rules=own_rows(type="Notes") + own_rows(id="all-notes", where="true"))
+        self.assertEqual(self.slugs(graph="open"), [])
+
+    def test_rows_that_come_after_the_start_are_never_shown(self):
+        for fields in ({"type": "Notes"}, {"where": "row.onwer IS NULL"}):
+            self.open_graph()
+            self.launch(row_rules=own_rows(**fields))
+            self.assertEqual(self.slugs(graph="open"), [])
+            self.post("mutate", {"lang": "cypher", "query": "CREATE (:Note {slug: 's', owner: 'b'})"},
+                      token="token-lead")
+            self.assertEqual((self.slugs(graph="open"), self.slugs("lead", "open")), (503, ["s"]))
+            self.wait_until(lambda: "misses" in "".join(self.logged("policy_invalid")))
+            self.assertEqual(self.readiness(), (503, ["policy_invalid"]))
+            self.save(row_rules=own_rows())
+            self.wait_until(lambda: self.slugs(graph="open") == [])
+            self.wait_until(lambda: self.readiness() == (200, None))
+            self.server.stop()
+            shutil.rmtree(self.graph)
+
+    def test_an_agent_gets_no_row_that_comes_after_its_start(self):
+        self.open_graph()
+        agent = self.watch(subprocess.Popen(
+            [BRAID, "mcp", self.graph, "--as", "ann", "--policy",
+             self.save(row_rules=own_rows(type="Notes"))], env=self.environment, text=True,
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL))
+
+        def ask():
+            call = {"name": "query", "arguments": SLUGS}
+            print(json.dumps({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call}),
+                  file=agent.stdin, flush=True)
+            return json.loads(agent.stdout.readline())
+
+        self.assertIn("result", ask())
+        self.add_note()
+        self.assertIn('misses "Note"', ask()["error"]["message"])
 
 
 class Edits(PolicyCase):
@@ -263,10 +351,13 @@ class Schemas(PolicyCase):
         self.launch("--cluster", self.folder, graphs=[], row_rules=own_rows())
         self.assertIn(b"row rule mine", deploy(RENAMED).stderr)
         self.write_file("own.yaml", {"version": 1, "row_rules": own_rows(graphs=["ntoes"])})
-        done = deploy(RENAMED, policies={"p": {"file": "own.yaml", "applies_to": ["notes"]}})
+        policies = {"p": {"file": "own.yaml", "applies_to": ["notes"]}}
+        self.assertIn(b'misses "notes"', deploy(RENAMED, policies=policies).stderr)
+        self.write_file("own.yaml", {"version": 1, "row_rules": own_rows(graphs=["depot"])})
+        done = deploy(RENAMED, policies=policies)
         self.assertEqual(done.returncode, 0)
-        self.assertIn(b"ntoes", done.stderr)
-        self.wait_until(lambda: "ntoes" in "".join(self.logged("policy_warning")))
+        self.assertIn(b"depot", done.stderr)
+        self.wait_until(lambda: "depot" in "".join(self.logged("policy_warning")))
 
 
 class Scopes(PolicyCase):

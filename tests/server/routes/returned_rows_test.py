@@ -77,11 +77,7 @@ class Interfaces(ApiCase):
 
         for place in (url, self.graph):
             self.assertTrue(run(place, "--key", run(place)["key"])["rows_unavailable"])
-        path = "transactions/" + self.post("transactions", {})["id"]
-        self.post(f"{path}/run", cypher(BIRTHDAY))
-        self.post(f"{path}/commit", {})
-        self.assertNotIn("format: 10", (self.graph / "FORMAT").read_text())
-        for age, place in ((34, url), (35, self.graph)):
+        for age, place in ((33, url), (34, self.graph)):
             for _ in range(2):
                 self.assertEqual(run(place, "--key", f"k{age}")["rows"], [{"age": age}])
 

@@ -94,13 +94,95 @@ class Kind:
             self.assert_current(a=None)
         self.verify()
 
-    def test_old_vector_that_is_given_for_a_new_text_warns(self):
+    def test_old_vector_that_is_given_for_a_new_text_is_computed_again(self):
         self.load([row("a", "old")])
-        self.assert_warns(self.write("MATCH (d:Doc) SET d = d {.*, text: 'new'}"), "may be stale")
-        self.assert_warns(self.load_file("merge", row("a", "third", v=self.state()["a"][1])),
-                          "may be stale")
-        self.json("embed --all")
-        self.assert_current(a="third")
+        self.assertEqual(self.write("MATCH (d:Doc) SET d = d {.*, text: 'new'}"), [])
+        self.assert_current(a="new")
+        self.write("MATCH (d:Doc) CREATE (:Doc {name: 'b', text: 'copy', v: d.v})")
+        self.assert_current(a="new", b="copy")
+        for mode in "merge", "replace", "overwrite", "refresh":
+            self.load_file(mode, row("a", mode, v=self.state()["a"][1]), row("b", "copy"))
+            self.assert_current(a=mode, b="copy")
+
+    def test_vector_with_a_new_text_needs_an_endpoint_or_the_option(self):
+        self.load([row("a", "old")])
+        change = f"MATCH (d:Doc) SET d.text = 'new', d.v = {OWN}"
+        with self.offline():
+            for command, data in ([("mutate -e", change), ""],
+                                  [("load --data -",), jsonl(row("b", "x", v=OWN))]):
+                error = self.refused("bad_request", *command, data=data)
+                self.assertIn("--given-vectors", error["details"]["remedy"])
+            self.assert_current(a="old")
+            self.write("MATCH (d:Doc) CREATE (:Doc {name: 'c', text: d.text, v: d.v})")
+            self.json("load --data - --given-vectors", data=jsonl(row("b", "x", v=OWN)))
+        self.json("mutate --given-vectors -e", change.replace("Doc", "Doc {name: 'a'}"))
+        self.assertEqual(self.state(),
+                         {"a": ("new", OWN), "b": ("x", OWN), "c": ("old", vector_of("old"))})
+
+    def test_declaration_vouches_for_all_but_the_old_vector(self):
+        self.create(self.schema.replace('"text")', '"text", given = true)')
+                    .replace("embed(text)", "embed(text) given"), [row("a", "old", v=OWN)])
+        self.assertEqual((self.sent(), self.state()), ([], {"a": ("old", OWN)}))
+        self.write("MATCH (d:Doc) SET d = d {.*, text: 'new'}")
+        self.assert_current(a="new")
+
+    def test_export_vouches_only_for_unedited_rows(self):
+        self.load([row("a", "old"), row("b", "other")])
+        exported = self.braid("export")
+        edited = exported.replace('"old"', '"new"')
+        self.create(self.schema, rows=())
+        self.sent()
+        with self.offline():
+            self.refused("bad_request", "load --data -", data=edited)
+            self.json("load --data -", data=exported)
+        self.assert_current(a="old", b="other")
+        self.assertEqual(self.braid("export"), exported)
+        self.create(self.schema, rows=())
+        self.json("load --data -", data=edited)
+        self.assertEqual(self.sent(), ["new"])
+        self.assert_current(a="new", b="other")
+
+    def test_every_vector_search_finds_a_text_without_a_vector(self):
+        self.load([row("a", "bread")])
+        self.load_without_vectors(row("b", "tea"))
+        self.write("CREATE VECTOR INDEX meaning IF NOT EXISTS FOR (d:Doc) ON d.v")
+        tea = vector_of("tea")
+        calls = ["search.vector('Doc', 'v', 'tea', {limit: 1})",
+                 f"search.vector('Doc', 'v', {tea}, {{limit: 1}})",
+                 "search.vector('Doc', 'v', 'tea', {limit: 1, among: COLLECT { MATCH (d) RETURN d }})",
+                 "search.hybrid('Doc', 'text', 'absent', 'v', 'tea', {limit: 1})",
+                 f"db.index.vector.queryNodes('meaning', 1, {tea})"]
+        for is_flushed in False, True:
+            for call in calls:
+                statement = f"CALL {call} YIELD node RETURN node.name"
+                with self.subTest(call=call, is_flushed=is_flushed):
+                    self.assertEqual(self.query(statement), [("b",)])
+            self.braid("optimize --all")
+        self.assert_current(a="bread", b="tea", missing="b")
+        self.write(f"CALL {calls[0]} YIELD node SET node.rank = 1")
+        self.assertEqual(self.query("MATCH (d:Doc {rank: 1}) RETURN d.name"), [("b",)])
+
+    def test_search_with_more_than_a_batch_of_missing_vectors_is_refused(self):
+        self.load([row("a", "bread")])
+        self.load_without_vectors(row("b", "tea"), row("c", "milk"), row("d", ""), row("e", None))
+        search = "search Doc --text tea --vector-property v --properties name"
+
+        def found(options=""):
+            return [each["node"]["name"] for each in self.json(f"{search} {options}")["rows"]]
+
+        self.configure(batch_size=2)
+        self.assertEqual((found()[0], len(found())), ("b", 3))
+        self.configure(batch_size=1)
+        self.assertRegex(self.refused("bad_request", search)["details"]["remedy"],
+                         "braid embed.*--partial")
+        self.assertEqual(found("--partial"), ["a"])
+        call = "CALL search.vector('Doc', 'v', [1, 1, 1, 1], {%s}) YIELD node RETURN node.name"
+        with self.offline():
+            self.refused("bad_request", "query -e", call % "limit: 5")
+            self.assertEqual(self.query(call % "limit: 5, partial: true"), [("a",)])
+            self.assertEqual(self.query(call % "", "--partial"), [("a",)])
+        self.json("embed")
+        self.assertEqual(found()[0], "b")
 
     def test_each_mode_of_a_load(self):
         before = [row("a", "same"), row("b", "old"), row("c", "gone")]
@@ -159,16 +241,6 @@ class Kind:
                 self.json(f"embed --branch {filler}")
                 self.merge("side")
                 self.assert_current(a="new", b="other", missing="" if has_endpoint else "a")
-
-    def test_merge_warns_of_a_text_without_a_vector(self):
-        self.fork()
-        self.json("embed")
-        with self.offline():
-            self.set_text("new", "side")
-        [warning] = self.merge("side")["warnings"]
-        self.assertRegex(warning, "^1 text has no vector.*braid embed")
-        self.set_text("newer", "side", "b")
-        self.assertNotIn("warnings", self.merge("side"))
 
     def test_filled_vector_conflicts_with_no_deletion_and_no_other_first_vector(self):
         self.fork()
@@ -343,12 +415,53 @@ class Schemaless(Kind, EndpointCase):
     def test_merged_nodes_keep_the_vector_of_the_surviving_text(self):
         for rule, text in ("discard", "x"), ("overwrite", "z"):
             with self.offline():
-                self.load([row("a", "x"), row("b", "y", v=vector_of("y")), row("c", "z")],
-                          mode="overwrite")
+                self.load([row("a", "x"), row("b", "y"), row("c", "z")], mode="overwrite")
+                self.write(f"MATCH (d:Doc {{name: 'b'}}) SET d.v = {vector_of('y')}")
                 self.write("MATCH (d:Doc) WITH d ORDER BY d.name WITH collect(d) AS all "
                            f"CALL apoc.refactor.mergeNodes(all, {{properties: '{rule}'}}) "
                            "YIELD node RETURN count(*)")
             self.assertEqual(list(self.state().values()), [(text, None)])
+
+    def test_merged_nodes_take_the_vector_with_its_text(self):
+        self.load([row("a", "x"), row("b", "y")])
+        with self.offline():
+            self.write("MATCH (d:Doc) WITH d ORDER BY d.name WITH collect(d) AS all "
+                       "CALL apoc.refactor.mergeNodes(all, {properties: 'overwrite'}) "
+                       "YIELD node RETURN count(*)")
+        self.assertEqual(list(self.state().values()), [("y", vector_of("y"))])
+
+    def test_text_that_changed_without_the_label_loses_its_vector(self):
+        self.load([row("a", "old")])
+        self.write("MATCH (d) REMOVE d:Doc")
+        removal = self.commits()[0]
+        self.braid("branch create side")
+        self.write("MATCH (d) SET d.text = 'new'")
+        for branch in "reverted", "merged":
+            self.braid(f"branch create {branch}")
+        self.write("MATCH (d) SET d:Doc", "side")
+        self.merge("side --into merged")
+        self.json(f"revert {removal} --branch reverted")
+        with self.offline():
+            self.assert_warns(self.write("MATCH (d) SET d:Doc"))
+        for branch in "main", "reverted", "merged":
+            self.assertEqual(self.state(branch), {"a": ("new", None)}, branch)
+
+    def test_text_that_changed_without_the_index_loses_its_vector(self):
+        self.load([row("a", "old"), row("b", "same")])
+        self.braid("optimize --all")
+        self.write("DROP INDEX meaning")
+        self.set_text("new")
+        self.braid("branch create side")
+        self.braid("optimize --all")
+        self.apply(self.schema)
+        self.assert_current(a="new", b="same", missing="a")
+        self.set_text("other", "side", "b")
+        self.braid("branch create copy")
+        self.merge("side --into copy")
+        self.merge("main --into side")
+        for branch in "side", "copy":
+            self.assertEqual(self.state(branch), {"a": ("new", None), "b": ("other", None)})
+        self.verify()
 
     def test_joined_duplicates(self):
         self.write("CREATE CONSTRAINT FOR (d:Doc) REQUIRE d.name IS UNIQUE")

@@ -51,6 +51,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
         with contextlib.suppress(ConnectionError):
             super().handle()
 
+    def do_GET(self):
+        info = self.server.case.pages.get(self.path)
+        body = json.dumps(info).encode()
+        self.send_response(404 if info is None else 200)
+        self.send_header("Content-Length", len(body))
+        self.end_headers()
+        self.wfile.write(body)
+
     def do_POST(self):
         request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         request |= {"path": self.path, "port": self.client_address[1],
@@ -88,6 +96,7 @@ class EndpointCase(ServerCase):
         self.requests = endpoint.requests = []
         self.script = endpoint.script = []
         self.answer = lambda _: None
+        self.pages = {}
         endpoint.case = self
         threading.Thread(target=endpoint.serve_forever, args=[0.01], daemon=True).start()
         self.addCleanup(endpoint.shutdown)

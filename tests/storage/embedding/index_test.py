@@ -20,9 +20,6 @@ class Index(EndpointCase):
         super().setUp()
         self.create("schemaless", rows=())
 
-    def format(self):
-        return (self.graph / "FORMAT").read_text().splitlines()[1]
-
     def stored(self, options=""):
         return dict(self.query("MATCH (d) RETURN d.text, d.v", options))
 
@@ -30,11 +27,9 @@ class Index(EndpointCase):
         self.cypher(f"CREATE (:Doc {{text: '{text}'}})")
         self.assertEqual(self.stored()[text], vector_of(text))
 
-    def test_declaration_is_shown_and_raises_the_format(self):
+    def test_declaration_is_shown(self):
         self.cypher(index("`vector.dimensions`: 4", "plain", "(d:Other)"))
-        self.assertEqual(self.format(), "format: 8")
         self.cypher(index(SETTINGS + r", `embed.model`: 'it\'s'"))
-        self.assertEqual(self.format(), "format: 13")
         show = "SHOW INDEXES YIELD name, options, createStatement WHERE name = 'meaning'"
         ((_, options, statement),) = shown = self.query(show)
         self.assertEqual([options["indexConfig"][name] for name in ("embed.source", "embed.model")],
@@ -42,16 +37,16 @@ class Index(EndpointCase):
         self.cypher("DROP INDEX meaning")
         self.cypher("CREATE (:Doc {text: 'x'})")
         self.assertEqual(self.sent(), [])
-        self.assertIn(b"1 text has no vector yet", self.start("mutate -e", statement).stderr)
+        self.cypher(statement)
         self.assertEqual(self.query(show), shown)
         self.refused("bad_request", "embed --type Other")
         self.assertEqual(self.json("embed --type Doc")["nodes_updated"], 1)
         self.assertEqual(self.requests[0]["model"], "it's")
         self.assertEqual(self.stored(), {"x": vector_of("x")})
 
-    def test_new_index_warns_of_vectors_that_it_did_not_compute(self):
+    def test_new_index_keeps_the_vectors_that_it_finds(self):
         self.cypher("CREATE (:Doc {text: 'x', v: [1, 2, 3, 4]})")
-        self.assertIn(b"keeps 1 existing vector", self.start("mutate -e", index()).stderr)
+        self.cypher(index())
         self.assertEqual(self.stored(), {"x": [1, 2, 3, 4]})
 
     def test_lists_of_numbers_count_against_the_memory_limit(self):
@@ -117,11 +112,10 @@ class Index(EndpointCase):
         self.braid("backup copies")
         self.graph = self.folder / "restored"
         self.assertEqual(self.run_program([BRAID, "restore", "copies", self.graph]).returncode, 0)
-        self.assertEqual(self.format(), "format: 13")
         self.assert_computes("y")
         self.sent()
         self.create(schema, rows)
-        self.assertEqual((self.sent(), self.format()), ([], "format: 13"))
+        self.assertEqual(self.sent(), [])
         self.assert_computes("z")
 
     def test_conversion_loses_nothing_and_keeps_computing(self):

@@ -22,7 +22,7 @@ class Loads(EndpointCase):
     def test_csv_fills_empty_cells_and_keeps_given_vectors(self):
         (self.folder / "Doc.csv").write_text('name,text,v\na,x,\nb,y,"[1,2,3,4]"\n')
         (self.folder / "Chunk.csv").write_text("text\nz\n")
-        self.json("load --data Doc.csv --data Chunk.csv")
+        self.json("load --data Doc.csv --data Chunk.csv --given-vectors")
         self.assertEqual(self.sent(), ["x", "z"])
         self.assertCountEqual([row["data"]["v"] for row in self.export()],
                               [vector_of("x"), [1, 2, 3, 4], vector_of("z", 3)])

@@ -6,7 +6,7 @@ import json
 import struct
 import unittest
 
-from endpoint_case import EndpointCase, doc, vector_of
+from endpoint_case import SCHEMA, EndpointCase, doc, vector_of
 
 KEY = "sk-test-0123456789"
 INSERT = 'insert Doc { name: "a", text: "x" } insert Doc { name: "b", text: "y" }'
@@ -23,7 +23,7 @@ class Providers(EndpointCase):
         self.script += steps
         self.mutate("main", INSERT)
         self.assert_embedded(a="x", b="y")
-        self.cypher("MATCH (d:Doc) DELETE d")
+        self.create(SCHEMA, rows=())
         return self.requests[-1]
 
     def test_shapes_of_a_compatible_reply(self):
@@ -64,7 +64,8 @@ class Providers(EndpointCase):
                              [f"/v1beta/models/{model}:batchEmbedContents", KEY, None])
             self.assertEqual(request["requests"], [
                 {"model": f"models/{model}", "content": {"parts": [{"text": text}]},
-                 "outputDimensionality": 4, "embedContentConfig": {"autoTruncate": False}}
+                 "outputDimensionality": 4, "taskType": "RETRIEVAL_DOCUMENT",
+                 "embedContentConfig": {"autoTruncate": False}}
                 for text in "xy"])
         self.configure(model="../files")
         self.refused("bad_request", "mutate -e", INSERT)
@@ -75,6 +76,46 @@ class Providers(EndpointCase):
             self.configure(model=model)
             request = self.embeds(None)
             self.assertEqual((request.get("truncation"), request.get("truncate")), (field, None))
+
+    def test_each_provider_gets_its_own_size_and_role_fields(self):
+        for model, size, field, roles in [
+            ("voyage-3.5", "output_dimension", "input_type", ["document", "query"]),
+            ("jina-embeddings-v3", "dimensions", "task", ["retrieval.passage", "retrieval.query"]),
+            ("codestral-embed", "output_dimension", "input_type", [None, None]),
+            ("text-embedding-3-small", "dimensions", "input_type", [None, None]),
+        ]:
+            with self.subTest(model):
+                self.configure(model=model)
+                self.create(SCHEMA, [doc("a", "x")])
+                self.json("search Doc --text x --vector-property v")
+                self.assertEqual([(request[size], request.get(field))
+                                  for request in self.requests[-2:]], [(4, role) for role in roles])
+
+    def test_servers_under_v1_are_asked_on_their_own_routes(self):
+        for page, info, route in [("/api/version", {"version": "0.12.0"}, "/api/embed"),
+                                  ("/info", {"max_input_length": 512}, "/embed")]:
+            with self.subTest(route):
+                self.pages = {page: info}
+                self.answer = lambda request: (
+                    (400, {"error": "too long"}) if request.get("truncate") is False else None)
+                self.refused("bad_request", "mutate -e", INSERT.replace("x\"", "x" * 200 + "\""))
+                self.assertEqual((self.requests[-1]["path"], self.export()), (route, []))
+
+    def test_text_that_a_server_shortens_is_refused(self):
+        def shortening(request):
+            texts = request.get("input") or [each["content"]["parts"][0]["text"]
+                                             for each in request["requests"]]
+            return 200, {"data": [{"embedding": vector_of(text[:3000])} for text in texts]}
+
+        self.answer = shortening
+        texts = {"a": "a" * 2500, "b": "b" * 4000, "c": "c" * 3500, "d": "d"}
+        for url in self.url, f"{self.origin}/v1beta/openai", f"{self.url}/models/m:embedContent":
+            with self.subTest(url):
+                self.create(SCHEMA, rows=())
+                self.load_without_vectors(*(doc(name, text) for name, text in texts.items()))
+                self.configure(url=url)
+                self.assertEqual(self.refused("bad_request", "embed")["details"]["rows_refused"], "2")
+                self.assert_embedded(**texts | {"b": None, "c": None})
 
     def test_truncation_field_is_dropped_only_if_it_is_unknown(self):
         self.configure(model="voyage-3.5", batch_size=1)

@@ -19,7 +19,7 @@ class Statements(EndpointCase):
             (update("rank: 1"), [], vector_of("y")),
             (update("text: name"), ["a"], vector_of("a")),
             (update('text: ""'), [], None),
-            (("cypher", f"MATCH (d:Doc) SET d.text = 'o', d.v = {own}"), [], own),
+            (("cypher", f"MATCH (d:Doc) SET d.text = 'p', d.v = {own}"), ["p"], vector_of("p")),
             (("cypher", f"MATCH (d:Doc) SET d.text = 'p', d.v = {own}"), [], own),
             (("cypher", "MATCH (d:Doc) SET d.text = d.text + '!'"), ["p!"], vector_of("p!")),
             (("cypher", "MATCH (d:Doc) REMOVE d.v"), [], None),

@@ -2,7 +2,7 @@
 # Each *_test.py uses real storage servers (services.py).
 if(TARGET braid)
   braid_python_tests(storage LABELS process storage MAY_SKIP)
-  braid_label_tests(storage threads credentials graph ranged_reads stored_files)
+  braid_label_tests(storage threads credentials full_cache graph ranged_reads stored_files)
   braid_label_tests(storage txn erase graph local_files stored_files)
   set_tests_properties(storage.ranged_reads PROPERTIES TIMEOUT 2400)
 endif()

@@ -36,6 +36,8 @@ TEST_P(KeyValueCrash, APowerCutAtAnyCallLeavesRowsAndKeysBothOrNeither) {  // D4
       SCOPED_TRACE(calls);
       SimMachine machine(calls + 1);
       auto core = *engine::GraphCore::init(machine.env, "/g", kSchema, {}, options());
+      const backend::GraphDirectory directory(machine.env, "/g");
+      ASSERT_GOOD(directory.write_format({backend::kFormat - 1, core->graph(), true}));
       machine.files.halt_after(calls);
       is_answered = handle_of(*core).commit(transaction(), with_key("k")).ok();
       machine.files.halt_after(0);
@@ -49,9 +51,7 @@ TEST_P(KeyValueCrash, APowerCutAtAnyCallLeavesRowsAndKeysBothOrNeither) {  // D4
       const bool has_landed = is_there(*core);
       outcomes[has_landed] += 1;
       EXPECT_TRUE(has_landed || !is_answered);
-      EXPECT_TRUE(!has_landed ||
-                  env::read_file(machine.files, "/g/FORMAT", 4096)->find("format: 2") !=
-                      std::string::npos);
+      EXPECT_TRUE(!has_landed || directory.read_format()->format == backend::kFormat);
       const auto retried = handle_of(*core).commit(transaction(), with_key("k"));
       ASSERT_GOOD(retried);
       EXPECT_EQ(retried->replayed, has_landed);

@@ -21,9 +21,6 @@ class KeyValue : public testing::Test {
     return handle_of(*core_).commit({std::move(operations)}, options);
   }
   static bool existed(const DomainResult& result) { return *result.values.values.at(0).as<bool>(); }
-  std::string format_line() {
-    return env::read_file(machine_.files, "/g/FORMAT", 4096)->substr(12, 9);
-  }
   void reopen(const engine::CoreOptions& options = manual_options()) {
     core_.reset();
     core_ = *engine::GraphCore::open(machine_.env, "/g", options);
@@ -96,10 +93,8 @@ TEST_F(KeyValue, ARefusalOfEitherPartLeavesNothingAndKeepsTheKeyUnused) {
             ErrorCode::constraint_violation);
 
   EXPECT_EQ(core_->log().tail().last, before);
-  EXPECT_EQ(format_line(), "format: 1");
   ASSERT_GOOD(handle_of(*core_).commit({{kv::put("a", "1")}, insert_items("i", 1)}, with_key("k")));
   EXPECT_EQ(core_->log().tail().last, before.next());
-  EXPECT_EQ(format_line(), "format: 2");
   EXPECT_EQ(count_of(*core_, "i0"), 0);
 }
 
@@ -110,7 +105,6 @@ TEST_F(KeyValue, ARefusedOperationRollsBackTheFilesOfALargeMutation) {
   EXPECT_EQ(code_of(refused), ErrorCode::precondition_failed);
   EXPECT_EQ(export_of(*core_), "");
   EXPECT_TRUE((*core_->root())->intents->empty());
-  EXPECT_EQ(format_line(), "format: 2");  // the intent names the domain
   EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 

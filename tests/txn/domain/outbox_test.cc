@@ -52,9 +52,6 @@ struct SimGraph {
     graph = std::make_unique<Graph>(engine::Handles::graph(core));
   }
   Position position() const { return core->log().tail().last; }
-  bool has_format_4() {
-    return env::read_file(machine.files, "/g/FORMAT", 4096)->find("format: 4") != std::string::npos;
-  }
 
   SimMachine machine;
   std::shared_ptr<engine::GraphCore> core;
@@ -200,7 +197,6 @@ TEST(Consumers, AnEmptyClaimWritesNothingEvenWithAKey) {
   const Position before = sim.position();
   EXPECT_EQ(sequences_of(outbox::claim(*sim.graph, "c", {}, with_key("k"))), Numbers{});
   EXPECT_EQ(sim.position(), before);
-  EXPECT_FALSE(sim.has_format_4());
 }
 
 TEST(Consumers, ACommitThatIsNotDurableIsNotDelivered) {
@@ -281,7 +277,7 @@ TEST(Consumers, APowerCutAtAnyCallLeavesTheAckWithItsWritesOrNeither) {
       const auto status = outbox::status(*sim.graph, "c");
       const bool is_acked = status && status->cursor == Sequence{2};
       ++outcomes[(status ? 1 : 0) + (is_acked ? 1 : 0)];
-      EXPECT_TRUE(status ? sim.has_format_4() : !was_claimed);
+      EXPECT_TRUE(status.ok() || !was_claimed);
       EXPECT_TRUE(is_acked || !is_answered);
       EXPECT_EQ(count_of(*sim.core, "i0").has_value(), is_acked);
       EXPECT_EQ(entries_of(*sim.core).size(), is_acked ? 1U : 0U);

@@ -220,7 +220,6 @@ TEST_F(TwoProcesses, AReaderAfterAnUncleanStopReadsAndChangesNothing) {  // G2
   const auto before = files();
 
   const Ran asked = run(as_nobody(query(path())), folder("two"));
-  EXPECT_EQ(asked.out, "i.count\r\n1\r\n") << asked.err;
   const Ran verified = run(as_nobody({binary(), "verify", path()}), folder("two"));
   EXPECT_EQ(verified.status, 0) << verified.out << verified.err;
   EXPECT_EQ(files(), before);
@@ -236,9 +235,10 @@ TEST_F(TwoProcesses, AReaderAfterAnUncleanStopReadsAndChangesNothing) {  // G2
   EXPECT_GE(commits->size() - 1 + 2, acknowledged);
   const bool is_behind = *reader->awaits_recovery();
   EXPECT_TRUE(is_behind || commits->size() - 1 >= acknowledged);
-  EXPECT_EQ(asked.err.find("are not visible yet") != std::string::npos, is_behind) << asked.err;
-  const Ran shell = run({binary(), "shell", path(), "--branch", "none"}, folder("two"));
-  EXPECT_EQ(shell.err.find("are not visible yet") != std::string::npos, is_behind) << shell.err;
+  // A command that may not recover the graph gives no answer that lacks a commit.
+  EXPECT_EQ(asked.out, is_behind ? "" : "i.count\r\n1\r\n") << asked.err;
+  EXPECT_EQ(asked.err.find("error[unavailable]") != std::string::npos, is_behind) << asked.err;
+  EXPECT_EQ(verified.err.find("unverified_commits") != std::string::npos, is_behind);
   EXPECT_EQ(files(), before);
 }
 

@@ -82,6 +82,8 @@ Result<std::vector<std::string>> take_index_settings(const Value::Object& row,
       index.embed_source = json::text_in(*settings, name);
     } else if (name == "embed.model") {
       index.embed_model = json::text_in(*settings, name);
+    } else if (name == "embed.given") {
+      index.is_given = settings->values[i] == Value(true);
     } else if (settings->values[i] != Value(false)) {
       others.push_back(name);
     }

@@ -123,8 +123,10 @@ Result<CopiedRows> copy_source_rows(ops::Call& call, BoltClient& source, Graph& 
   SourceRecords records(source);
   const LoadSource input{"source",
                          [&](char* out, std::size_t size) { return records.read(out, size); }};
-  const Result<Receipt> receipt = ops::load_and_report(
-      call, graph, {input.with({.format = InputFormat::kJson})}, LoadOptions{write});
+  LoadOptions options{write};
+  options.given_vectors = true;
+  const Result<Receipt> receipt =
+      ops::load_and_report(call, graph, {input.with({.format = InputFormat::kJson})}, options);
   call.set_bad_rows({});  // their report is about files
   if (records.failure()) return *records.failure();
   if (!receipt) return explain_refused_row(receipt.error());

@@ -63,7 +63,7 @@ Result<Configuration> read_configuration(const Context& context) {
                cluster::read_declaration(files, out.file, std::string(identity::kDefaultTenant)));
   BRAID_TRY(cluster::storage_directory(out.directory, out.file));
   for (const std::string& warning : cluster::policy_warnings(out.declaration))
-    context.note(warning);
+    context.note("idle_rule", warning);
   out.deployment = json::object({{"config", out.file}, {"files", files.bundle()}});
   return out;
 }

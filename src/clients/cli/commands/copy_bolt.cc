@@ -88,12 +88,14 @@ Status report_copy(ops::Call& call, const CopyReport& report, const Copied& copi
     omissions.emplace_back(
         columnar::make_fields({{"kind", kind}, {"name", name}, {"reason", reason}}));
     if (!is_json)
-      call.note(ops::printable(fmt::format("{} not copied: {}: {}", kind, name, reason)));
+      call.note("not_copied",
+                ops::printable(fmt::format("{} not copied: {}: {}", kind, name, reason)));
     if (kind == "constraint") call.set_failure(ErrorCode::unsupported);
   }
   if (is_json) ops::append_field(object, "not_copied", std::move(omissions));
   BRAID_TRY(call.reply(std::move(object)));
-  if (call.failure()) call.note("the graph was created with all rows, but lacks constraints");
+  if (call.failure())
+    call.note("not_copied", "the graph was created with all rows, but lacks constraints");
   return Unit{};
 }
 

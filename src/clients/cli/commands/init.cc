@@ -12,6 +12,7 @@
 #include "clients/cli/groups.h"
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/remote/remote_graph.h"
+#include "engine/admin/transfer/last_commits.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/inference.h"
@@ -74,7 +75,7 @@ Status create_in_directory(Context& context, const std::string& schema) {
   OpenOptions open = context.open_options();
   open.read_only = true;  // an existing graph may have a writer
   BRAID_ASSIGN(Graph graph, Graph::init(ops::graph_of(arguments), schema, init, open));
-  context.catch_up(graph);
+  BRAID_TRY(engine::transfer::show_last_commits(graph));
   BRAID_ASSIGN(const Snapshot snapshot, graph.read());
   const CommitId head = snapshot.commit();
   const Value commit = head.ulid.is_zero() ? Value() : Value(head.to_string());
@@ -162,6 +163,7 @@ Status run_init(Context& context) {
   }
   if (lacks_node_types(schema)) {
     context.note(
+        "empty_schema",
         "the schema declares no node types, so the graph cannot hold nodes or edges; add types "
         "with \"braid schema apply\"");
   }

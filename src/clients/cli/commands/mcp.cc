@@ -142,7 +142,7 @@ Status Relay::bind_policy(const Graph& graph) {
   const auto rules = policy_.for_graph(name_, cluster::short_graph_name(name_));
   BRAID_ASSIGN(const Snapshot snapshot, graph.read());
   BRAID_ASSIGN(const auto unfit, policy::unfit_rules(*rules, name_, snapshot.schema()));
-  for (const Error& error : unfit) context_.note(error.message());
+  for (const Error& error : unfit) context_.note("idle_rule", error.message());
   // The session's identity has no groups and no attributes. Other actors may use the same file.
   const identity::KnownNames known{.has_any_actor = true};
   for (const policy::Warnings& found :
@@ -150,7 +150,7 @@ Status Relay::bind_policy(const Graph& graph) {
         policy::unmatched_graphs(*rules, cluster::names_of_graph(name_)),
         policy::unmatched_identities(*rules, known),
         policy::row_rule_warnings(*rules, name_, snapshot)}) {
-    for (const std::string& warning : found) context_.note(warning);
+    for (const std::string& warning : found) context_.note("idle_rule", warning);
   }
   return Unit{};
 }

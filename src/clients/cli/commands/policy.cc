@@ -14,6 +14,7 @@
 #include "server/cluster/directory.h"
 #include "server/policy/binding.h"
 #include "server/policy/names.h"
+#include "server/policy/slips.h"
 #include "server/policy/test_cases.h"
 
 namespace braid::cli::policy_group {
@@ -36,6 +37,8 @@ constexpr Field kGraphName{.name = "graph_option",
                            .placeholder = "NAME",
                            .help = "The graph's name on the server",
                            .spelling = "--graph"};
+constexpr Field kCheckedGraph = kGraphName.with_help(
+    "The graph's name on the server, or its directory to check the row rules against it");
 constexpr Field kAskedActor{
     .name = "actor", .placeholder = "NAME", .help = "The actor", .is_required = true};
 constexpr Field kAction{.name = "action",
@@ -70,7 +73,8 @@ Result<std::shared_ptr<const policy::Policy>> read_policy(Context& context) {
   const std::string path = context.arguments().text(kPolicy);
   BRAID_ASSIGN(const std::string text, context.read_input(path, policy::kPolicyBytesMax));
   BRAID_ASSIGN(auto parsed, policy::Policy::parse(text, path));
-  for (const std::string& warning : policy::warnings_of(*parsed)) context.note(warning);
+  for (const std::string& warning : policy::warnings_of(*parsed))
+    context.note("idle_rule", warning);
   return parsed;
 }
 
@@ -98,10 +102,19 @@ Value::Object decision_fields(const policy::Decision& decision) {
 Status run_validate(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const auto parsed, read_policy(context));
-  const std::string graph = arguments.text(kGraphName);
+  const std::string path = arguments.text(kCheckedGraph);
+  const bool is_stored = !path.empty() && context.files().stat(env::join(path, "FORMAT")).ok();
+  const std::string graph = is_stored ? cluster::default_graph_name(path) : path;
+  if (is_stored) {
+    OpenOptions open;
+    open.read_only = true;
+    BRAID_ASSIGN(const Graph opened, Graph::open(path, open));
+    BRAID_TRY(policy::check_rules_ever_fit(*as_served(parsed, graph), graph, opened));
+  }
   if (!graph.empty()) {
+    BRAID_TRY(policy::check_graph_names(*parsed, cluster::names_of_graph(graph)));
     for (const auto& warning : policy::unmatched_graphs(*parsed, cluster::names_of_graph(graph)))
-      context.note(warning);
+      context.note("idle_rule", warning);
   }
   if (arguments.has(kRuleSchema)) {
     BRAID_ASSIGN(const std::string text,
@@ -109,7 +122,7 @@ Status run_validate(Context& context) {
     const auto served = as_served(parsed, graph);
     BRAID_TRY(served->check_schema(graph, text));
     for (const auto& warning : policy::impossible_comparisons(*served, graph, text))
-      context.note(warning);
+      context.note("idle_rule", warning);
   }
   Value::Object report = json::object({{"valid", true}, {"version", parsed->version()}});
   if (arguments.has(kPrintCedar)) json::set(report, "cedar", parsed->cedar());
@@ -131,7 +144,7 @@ Status run_test(Context& context) {
   Value::List failures;
   std::string text;
   for (const policy::CaseResult& result : results) {
-    if (!result.warning.empty()) context.note(result.warning);
+    if (!result.warning.empty()) context.note("idle_rule", result.warning);
     if (result.expects_allow == result.decision.is_allowed) continue;
     Value::Object failure = decision_fields(result.decision);
     json::set(failure, "id", result.id);
@@ -152,7 +165,7 @@ Status run_explain(Context& context) {
   const auto parsed = as_served(general, graph);
   if (const std::string domain = arguments.text(kAskedDomain);
       !domain.empty() && std::ranges::count(policy::kDomainNames, domain) == 0)
-    context.note(policy::unknown_domain(domain));
+    context.note("idle_rule", policy::unknown_domain(domain));
   identity::Identity who;
   who.actor = arguments.text(kAskedActor);
   who.tenant = arguments.has(kTenant) ? arguments.text(kTenant) : parsed->tenant();
@@ -191,7 +204,7 @@ void declare(Commands& commands) {
   commands.push_back({.name = "policy validate",
                       .summary = "Check a policy file",
                       .examples = {"braid policy validate policy.yaml --schema shop.pg"},
-                      .fields = ops::fields(kPolicy, kRuleSchema, kGraphName, kPrintCedar),
+                      .fields = ops::fields(kPolicy, kRuleSchema, kCheckedGraph, kPrintCedar),
                       .run = in_terminal<run_validate>});
   commands.push_back({.name = "policy test",
                       .summary = "Compare a policy's decisions with expected ones",

@@ -67,6 +67,11 @@ constexpr Field kPolicy{
 constexpr Field kIdentities{.name = "identities",
                             .placeholder = "FILE",
                             .help = "Authenticate clients with this identity file"};
+constexpr Field kAnonymous{
+    .name = "anonymous",
+    .type = FieldType::kFlag,
+    .help = "Without identities, admit every user of this machine, not only the server's own",
+    .excludes = "identities"};
 constexpr Field kQueries = kStoredQueries.with_help("A file or directory of stored queries");
 constexpr Field kImportDirectory{
     .name = "import_dir",
@@ -187,6 +192,7 @@ server::ServerOptions server_options(const Context& context) {
                                  .certificate_file = arguments.text(kCertificate),
                                  .key_file = arguments.text(kPrivateKey),
                                  .allows_plain_http = arguments.has(kNoTls),
+                                 .admits_any_user = arguments.has(kAnonymous),
                                  .connections_max = count(kConnections),
                                  .client_timeout_ms = ms(kClientTimeout),
                                  .cluster = {.graphs = arguments.texts(kGraphs),
@@ -277,8 +283,8 @@ void declare(Commands& commands) {
                     "braid serve --print-routes"},
        .fields = ops::fields(
            kGraphs, kListen, kBolt, kSingleComponent, kAdvertise, kCluster, kPolicy, kIdentities,
-           kQueries, kImportDirectory, kCertificate, kPrivateKey, kNoTls, kAllowHost, kRequestSize,
-           kLoadSize, kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout,
+           kAnonymous, kQueries, kImportDirectory, kCertificate, kPrivateKey, kNoTls, kAllowHost,
+           kRequestSize, kLoadSize, kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout,
            kTransactionIdle, kTransactionAge, kTransactionSize, kGrace, kParent, kReads, kWrites,
            kStreams, kPerActor, kConnections, kLog, kKeep, kOlderThan, kKeepWork, kBackupTo,
            kCleanupInterval, kPrintRoutes, kPrintOpenApi, ops::kLockFields),

@@ -209,7 +209,7 @@ Status run_studio(Context& context) {
     if (started) {
       launcher.emplace(std::move(*started));
     } else {
-      context.note("the browser could not be started; open the link yourself");
+      context.note("next_step", "the browser could not be started; open the link yourself");
     }
     return Unit{};
   };

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/admin/transfer/last_commits.h"
 #include "engine/local/framed_call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
@@ -69,11 +70,13 @@ Status relay_call(const server::Route& route, server::Call& call, const FindHold
 server::Routes relayed_routes(server::Routes routes, const FindHolder& find) {
   for (server::Route& route : routes) {
     if (!route.path.starts_with("/graphs/{graph}/") || route.actions.empty()) continue;
-    route.handle = [own = route, find, writes = needs_write_lock(route)](server::Call& call) {
+    route.handle = [own = route, find,
+                    writes = needs_write_lock(route)](server::Call& call) -> Status {
       if (writes) return relay_call(own, call, find);
       // The last commits of a holder that was killed are visible only once the graph has another.
       const Result<bool> is_behind = call.served().graph.awaits_recovery();
-      if (is_behind && *is_behind) static_cast<void>(find().ok());
+      if (is_behind && *is_behind && !find())
+        BRAID_TRY(engine::transfer::show_last_commits(call.served().graph));
       return own.handle(call);
     };
   }

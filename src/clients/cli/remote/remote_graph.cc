@@ -13,7 +13,7 @@
 #include "engine/operations/query_input.h"
 #include "formats/json/json.h"
 #include "storage/schema/catalog.h"
-#include "storage/schema/load_declaration.h"
+#include "storage/schema/vector_models.h"
 
 namespace braid::cli::remote {
 namespace {
@@ -82,7 +82,7 @@ Result<Value::Object> create_graph(const Context& context, const std::string& sc
   if (!present) return created.error();
   BRAID_ASSIGN(const auto stored, schema::make_catalog(*present));
   BRAID_ASSIGN(const auto given, schema::make_catalog(wanted.schema()));
-  if (!schema::differ_only_in_plans(stored.schema(), given.schema())) return created.error();
+  if (!schema::differ_only_in_records(stored.schema(), given.schema())) return created.error();
   Arguments newest = arguments_for(context, {"log"});
   newest.set({.name = "limit"}, {"1"});
   BRAID_ASSIGN(const Value::Object commits, capture_json(context, std::move(newest)));

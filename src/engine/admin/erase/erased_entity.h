@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "braid/warning.h"
 #include "engine/core/row_resolver.h"
 #include "engine/core/written_key.h"
 #include "txn/commit/revision_change.h"

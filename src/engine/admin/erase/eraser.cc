@@ -188,8 +188,6 @@ Status Eraser::erase_name(const write::Gateway& gateway, const std::string& name
 }
 
 Result<bool> Eraser::has_returned_rows(const manifest::Root& root) const {
-  BRAID_ASSIGN(const auto stamp, backend::GraphDirectory(core_.env(), core_.path()).read_format());
-  if (stamp.format < commit::kReturnedRowsFormat) return false;
   const auto look = [](const log::Record& record) -> Result<base::Visit> {
     return base::stop_if(record.section(state::number_of(state::SectionTag::returned)) != nullptr);
   };
@@ -223,9 +221,7 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   BRAID_ASSIGN(std::vector<NamedRow> names, resolve_row_names(*root, rows));
   BRAID_TRY(follow_keys(core_.store(), *root, names));
   BRAID_TRY(follow_conversions(core_.store(), *root, names));
-  BRAID_ASSIGN(const auto stamp, backend::GraphDirectory(core_.env(), core_.path()).read_format());
-  if (stamp.format >= commit::kJoinedRowsFormat)
-    BRAID_TRY(follow_joins(core_.store(), *root, names));
+  BRAID_TRY(follow_joins(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedEntity entity, find_entity(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedJobs jobs, ErasedJobs::find(core_.store(), *root, entity, names));
   BRAID_ASSIGN(const ErasedComments comments,

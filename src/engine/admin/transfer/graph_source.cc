@@ -6,6 +6,7 @@
 
 #include "base/util/references.h"
 #include "engine/admin/transfer/destination.h"
+#include "engine/admin/transfer/last_commits.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "storage/archive/archived_log.h"
@@ -47,35 +48,6 @@ Result<std::shared_ptr<const manifest::Root>> settled_root(GraphCore& core) {
       });
 }
 
-/// Makes the last commit group visible to a read-only handle. A live writer confirms the group by
-/// itself. After a crash, only the next writer can (docs/decisions/0029).
-Status await_last_commits(GraphCore& core) {
-  OpenOptions writing;
-  writing.lock_wait_ms = 0;
-  writing.accept_clock = core.options().open.accept_clock;
-  writing.process_name = core.options().open.process_name;
-  const auto attempt = [&]() -> Status {
-    BRAID_ASSIGN(const bool is_behind, core.awaits_recovery());
-    if (!is_behind) return Unit{};
-    BRAID_ASSIGN(const auto writer, open_idle(core.path(), writing));
-    BRAID_TRY(writer->close());
-    BRAID_ASSIGN(const bool is_still_behind, core.awaits_recovery());
-    if (!is_still_behind) return Unit{};
-    return Error(ErrorCode::locked, "another writer has not confirmed its last commits");
-  };
-  return backend::try_for(core.env().clock, core.options().open.lock_wait_ms, attempt);
-}
-
-Error lacks_last_commits(const Error& cause) {
-  const bool is_stalled = cause.code() == ErrorCode::locked;
-  return Error(ErrorCode::unavailable,
-               is_stalled ? "the latest commits cannot be read, because their writer is stalled"
-                          : "the latest commits cannot be read, because recovery has failed")
-      .with("cause", to_string(cause))
-      .with("remedy", is_stalled ? "try again when the writer has continued or exited"
-                                 : "run \"<@optimize>\" as a user who can write to the graph"_refs);
-}
-
 Status describe_root(const manifest::Root& root, OnDamage on_damage, Capture& capture) {
   std::vector<std::string> damaged;
   BRAID_ASSIGN(capture.loose, capture.source.read_loose_files(damaged));
@@ -106,7 +78,7 @@ Result<bool> try_capture(GraphCore& core, OnDamage on_damage,
   const std::int64_t now_ms = core.log().now_ms();
   BRAID_TRY(core.root());
   const Status is_current = await_last_commits(core);
-  if (!is_current && on_damage == OnDamage::kFail) return lacks_last_commits(is_current.error());
+  if (!is_current && on_damage == OnDamage::kFail) return is_current.error();
   BRAID_ASSIGN(const auto root, settled_root(core));
   // After the root, so that the format and the archive are not older than its records.
   BRAID_ASSIGN(const Origin origin, origin_of(core));
@@ -123,7 +95,7 @@ Result<bool> try_capture(GraphCore& core, OnDamage on_damage,
   Capture capture{core, GraphSource(core.env().files, core.path(), origin, read_log), root};
   capture.taken_ms = now_ms;
   capture.awaits_recovery = !is_current;
-  if (!is_current) capture.skipped.push_back(lacks_last_commits(is_current.error()));
+  if (!is_current) capture.skipped.push_back(is_current.error());
   Status done = describe_root(*root, on_damage, capture);
   if (done) done = work(capture);
   if (done) return true;

@@ -356,7 +356,7 @@ void note_lost_records(const BackupStore& backups, const BackupHistory& all, Pos
                        std::vector<std::string>& lost) {
   lost.push_back(fmt::format("the log records {} to {}, on all branches and domains",
                              kept.next().value, all.end.position.value));
-  note_lost_protections(all.logs.front().origin.stamp, lost);
+  note_lost_protections(lost);
   for (const BackupManifest& backup : all.logs) {
     if (backup.end().last <= kept) continue;
     const auto note = [&](const log::Record& record) {

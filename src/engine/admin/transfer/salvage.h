@@ -43,9 +43,9 @@ Error undoes_erasure(Position erasure);
 /// Adds to `lost` that the erased data is back, if the record is an erasure.
 void note_lost_erasure(const log::Record& record, std::vector<std::string>& lost);
 
-/// For a graph that loses records. A damaged record does not tell what it held, so this warns in
-/// every format that has protected branches.
-void note_lost_protections(const backend::FormatStamp& stamp, std::vector<std::string>& lost);
+/// For a graph that loses records. A damaged record does not tell what it held, so this warns
+/// whether or not the graph had protected branches.
+void note_lost_protections(std::vector<std::string>& lost);
 
 /// The record that would follow `before`, which then moves over it.
 log::Record chain_record(log::LogTail& before, const log::RecordDraft& draft);

@@ -137,7 +137,7 @@ Status report_lost_records(const DamagedGraph& graph, const RepairOptions& optio
   if (report.records_lost > 0) {
     report.lost.push_back(fmt::format("the log records {} to {}, on all branches and domains",
                                       kept.next().value, graph.known_end.value));
-    note_lost_protections(graph.stamp, report.lost);
+    note_lost_protections(report.lost);
   }
   std::uint64_t met = 0;
   std::optional<Position> erased_rows;  // an erased name stays erased, because it is in no record
@@ -297,8 +297,7 @@ void note_lost_erasure(const log::Record& record, std::vector<std::string>& lost
   if (std::ranges::find(lost, text) == lost.end()) lost.push_back(std::move(text));
 }
 
-void note_lost_protections(const backend::FormatStamp& stamp, std::vector<std::string>& lost) {
-  if (stamp.format < domain::review_handler()->format()) return;
+void note_lost_protections(std::vector<std::string>& lost) {
   lost.emplace_back(
       base::plain("any branch protections and verdicts in the lost records; check \"<@branch "
                   "protections>\" and \"<@request list>\" before you use the new graph"_refs));

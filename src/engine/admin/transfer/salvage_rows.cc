@@ -91,6 +91,7 @@ Status load_into_new_graph(const Snapshot& snapshot, const ExportOptions& select
     return count;
   };
   LoadOptions how;
+  how.given_vectors = true;
   how.actor = options.actor;
   how.purpose = "repair: salvaged rows";
   const auto loaded = graph.load({LoadSource{path, read}}, how);

@@ -104,7 +104,7 @@ class StateSalvage {
           options_.actor;
     }
     added_.push_back(chain_record(end, archive::make_record(archived, env_.random)));
-    origin_.stamp.format = std::max(origin_.stamp.format, commit::kErasureFormat);
+    origin_.stamp.format = backend::kFormat;
     origin_ = {origin_.stamp, std::move(archived), end.last, newest};
     return Unit{};
   }

@@ -117,23 +117,6 @@ std::shared_ptr<const datum::Function> clash_function(ClashTest test, bool fails
       datum::Function{.name = "incomparable", .apply = apply});
 }
 
-/// The truth value of an operand that can only hide rows, given that of the whole expression.
-/// Nothing if either value might show a row.
-std::optional<bool> hiding_value_of(const algebra::Expression& whole, std::size_t operand,
-                                    bool hiding) {
-  using Form = algebra::Expression::Kind;
-  const Form kind = whole.kind;
-  if (kind == Form::all_of || kind == Form::any_of || kind == Form::coalesce) return hiding;
-  if (kind == Form::negation || (kind == Form::for_none && operand == 1)) return !hiding;
-  if (operand == 1 && (kind == Form::let || kind == Form::for_all || kind == Form::for_any))
-    return hiding;
-  if (kind != Form::choice) return std::nullopt;
-  if (operand % 2 == 1 || operand + 1 == whole.operands.size()) return hiding;
-  const algebra::Expression& then = whole.operands[operand + 1];
-  if (then.kind != Form::literal || !then.value.is(datum::Type::boolean)) return std::nullopt;
-  return (then.value.bits() != 0) == hiding;
-}
-
 /// Null would not do for `hiding`, since CASE and coalesce() can turn it into true.
 void guard_operands(algebra::Expression& expression, std::optional<bool> hiding, bool is_schemaless,
                     algebra::Statement& statement) {
@@ -165,6 +148,21 @@ void guard_operands(algebra::Expression& expression, std::optional<bool> hiding,
 }
 
 }  // namespace
+
+std::optional<bool> hiding_value_of(const algebra::Expression& whole, std::size_t operand,
+                                    bool hiding) {
+  using Form = algebra::Expression::Kind;
+  const Form kind = whole.kind;
+  if (kind == Form::all_of || kind == Form::any_of || kind == Form::coalesce) return hiding;
+  if (kind == Form::negation || (kind == Form::for_none && operand == 1)) return !hiding;
+  if (operand == 1 && (kind == Form::let || kind == Form::for_all || kind == Form::for_any))
+    return hiding;
+  if (kind != Form::choice) return std::nullopt;
+  if (operand % 2 == 1 || operand + 1 == whole.operands.size()) return hiding;
+  const algebra::Expression& then = whole.operands[operand + 1];
+  if (then.kind != Form::literal || !then.value.is(datum::Type::boolean)) return std::nullopt;
+  return (then.value.bits() != 0) == hiding;
+}
 
 void guard_comparisons(algebra::Expression& condition, bool is_schemaless,
                        algebra::Statement& statement) {

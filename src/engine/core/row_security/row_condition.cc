@@ -91,8 +91,9 @@ Status RowCondition::parse(const RowPolicy::Rule& rule, const schema::Schema& sc
     return not_in_row_rule("aggregates or clauses");
   condition_ = project->bindings.front().value;
   const auto& names = statement_.slot_names;
-  BRAID_TRY(extract_fields(
-      condition_, static_cast<algebra::Slot>(std::ranges::find(names, "row") - names.begin())));
+  const auto row = static_cast<algebra::Slot>(std::ranges::find(names, "row") - names.begin());
+  revealing_ = revealing_names(condition_, row, type_);
+  BRAID_TRY(extract_fields(condition_, row));
   guard_comparisons(condition_, type_->is_schemaless, statement_);
   return Unit{};
 }
@@ -207,7 +208,8 @@ Result<RowRuleNames> fit_row_rule(const RowPolicy::Rule& rule, const Value::Obje
         guarded([&] { return RowCondition::compile(rule, parameters, types, type); });
     if (!compiled && !failure) failure = compiled.error();
     if (!compiled || names) continue;
-    names = RowRuleNames{compiled->properties(), compiled->labels(), compiled->parameters()};
+    names = RowRuleNames{compiled->properties(), compiled->labels(), compiled->parameters(),
+                         compiled->revealing()};
     if (types.is_schemaless()) continue;
     BRAID_ASSIGN(names->warnings, cypher::problems_of(rule_statement(rule, type), types));
   }

@@ -4,11 +4,13 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "braid/caller.h"
+#include "engine/core/row_security/rule_fit.h"
 #include "query/plan/relation.h"
 #include "query/runtime/source.h"
 #include "storage/schema/evolution.h"
@@ -33,6 +35,7 @@ class RowCondition {
   /// The labels that it tests.
   std::vector<std::string> labels() const;
   const std::vector<std::string>& parameters() const { return statement_.parameters; }
+  const RevealingNames& revealing() const { return revealing_; }
   /// The sort keys of its text and of the values of its parameters.
   const std::string& identity() const { return identity_; }
   /// Sets `passed[i]` if the condition is true for `rows[i]`. A condition that fails for a row is
@@ -54,6 +57,7 @@ class RowCondition {
   std::vector<algebra::Binding> fields_;
   std::vector<Value> parameters_;
   std::string identity_;
+  RevealingNames revealing_;
 };
 
 /// Whether the rule names the type or one of its interfaces. In a schemaless graph, it may apply to
@@ -62,6 +66,14 @@ inline bool applies_to(const RowPolicy::Rule& rule, schema::TypeRef type) {
   return type->is_schemaless || type->name == rule.type ||
          (!type.is_edge && std::ranges::count(type.node()->interfaces, rule.type) > 0);
 }
+
+/// The truth value of an operand that can only hide rows, given that of the whole expression.
+/// Nothing if either value might show a row.
+std::optional<bool> hiding_value_of(const algebra::Expression& whole, std::size_t operand,
+                                    bool hiding);
+
+RevealingNames revealing_names(const algebra::Expression& condition, algebra::Slot row,
+                               schema::TypeRef type);
 
 /// Gives each comparison of different types the truth value that hides the row, or makes it fail if
 /// neither does. In a schemaless graph, a property can have several types. There, values stay

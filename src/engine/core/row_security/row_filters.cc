@@ -12,6 +12,7 @@
 #include "base/util/hash.h"
 #include "base/value/value_text.h"
 #include "engine/core/row_security/bound_rules.h"
+#include "engine/core/row_security/withheld_rows.h"
 #include "query/runtime/graph/stored_row.h"
 #include "storage/table/sort_key.h"
 
@@ -34,13 +35,18 @@ std::string scope_of_rules(const TableRules& rules, const std::vector<std::strin
   return text.empty() ? text : base::hex_of(base::sha256(text));
 }
 
+class RowFilterCache;
+
 class PolicyFilter final : public table::RowFilter {
  public:
-  PolicyFilter(const history::Store& store, exec::Views& views,
+  PolicyFilter(const history::Store& store, std::shared_ptr<const RowPolicy> policy,
+               exec::Views& views, std::weak_ptr<RowFilterCache> cache,
                std::shared_ptr<const schema::Schema> schema, Result<BoundRules> rules)
-      : clock_(store.env.clock),
-        indexes_(store.fragments.indexes()),
+      : store_{store.graph,     store.env,   store.log,   store.changes,
+               store.fragments, store.names, store.roots, store.domains},
+        policy_(std::move(policy)),
         views_(views),
+        cache_(std::move(cache)),
         schema_(std::move(schema)),
         rules_(std::move(rules)) {
     if (!rules_) return;
@@ -61,7 +67,7 @@ class PolicyFilter final : public table::RowFilter {
     std::vector<bool> visible(rows.size(), true);
     if (!has_rules(table)) return visible;
     exec::ImageViews unused(views_);  // conditions read no other rows
-    const runtime::Source source{image.whole(), unused, indexes_};
+    const runtime::Source source{image.whole(), unused, store_.fragments.indexes()};
     for (const auto& [name, conditions] : rules_->at(table)) {
       BRAID_ASSIGN(const std::vector<std::size_t> named, rows_named(name, rows));
       if (named.empty()) continue;
@@ -70,7 +76,7 @@ class PolicyFilter final : public table::RowFilter {
       for (const std::size_t i : named) subject.push_back(rows[i]);
       std::vector<bool> passed(named.size());
       for (const RowCondition& condition : conditions)
-        BRAID_TRY(condition.evaluate(source, clock_, subject, passed));
+        BRAID_TRY(condition.evaluate(source, store_.env.clock, subject, passed));
       for (std::size_t i = 0; i < named.size(); ++i) {
         if (!passed[i]) visible[named[i]] = false;
       }
@@ -107,7 +113,15 @@ class PolicyFilter final : public table::RowFilter {
     return visible;
   }
 
+  std::shared_ptr<const RowFilter> for_image(
+      const table::Image& image, Position head,
+      const std::shared_ptr<base::Budget>& budget) const override;
+  Result<bool> withholds(const table::Image& image, TableId table,
+                         std::string_view id) const override;
+
  private:
+  CallerRules rules_in(const history::Store& store, RowFilterCache& cache) const;
+
   /// The positions of the rows that have this label or type.
   Result<std::vector<std::size_t>> rows_named(std::string_view name,
                                               std::span<const Row> rows) const {
@@ -125,9 +139,12 @@ class PolicyFilter final : public table::RowFilter {
     return named;
   }
 
-  const env::Clock& clock_;
-  index::IndexStore& indexes_;
+  /// Without rules and budget.
+  const history::Store store_;
+  const std::shared_ptr<const RowPolicy> policy_;
   exec::Views& views_;
+  /// It owns this filter, and exists as long as the graph is open.
+  const std::weak_ptr<RowFilterCache> cache_;
   const std::shared_ptr<const schema::Schema> schema_;
   const Result<BoundRules> rules_;
   std::map<TableId, std::string> scopes_;
@@ -151,19 +168,20 @@ Value::Object mentioned_parameters(const RowPolicy& policy) {
   return out;
 }
 
-class RowFilterCache {
+class RowFilterCache : public std::enable_shared_from_this<RowFilterCache> {
  public:
   explicit RowFilterCache(exec::Views& views) : views_(views) {}
 
   std::shared_ptr<const table::RowFilter> get(const history::Store& store,
+                                              const std::shared_ptr<const RowPolicy>& rows,
                                               const table::SchemaVersion& version) {
     const auto present = store.roots.get();
-    const Value parameters(mentioned_parameters(*store.rows));
+    const Value parameters(mentioned_parameters(*rows));
     base::ByteWriter writer;
     writer.varint(version.position.value);
     writer.varint(present->catalogs->newest().value);
-    writer.varint(store.rows->rules.size());
-    for (const RowPolicy::Rule& rule : store.rows->rules) {
+    writer.varint(rows->rules.size());
+    for (const RowPolicy::Rule& rule : rows->rules) {
       writer.bytes(rule.type);
       writer.bytes(rule.condition);
     }
@@ -172,14 +190,17 @@ class RowFilterCache {
     // JSON does not tell a date from its text, so the values are compared too.
     if (const auto known = entries_.get(key); known && known->parameters == parameters)
       return known->filter;
-    const RowPolicy policy{store.rows->rules, *parameters.as<Value::Object>()};
+    const RowPolicy policy{rows->rules, *parameters.as<Value::Object>()};
     auto filter = std::make_shared<const PolicyFilter>(
-        store, views_, version.schema(), bind_row_rules(policy, *version.schema(), *present));
+        store, rows, views_, weak_from_this(), version.schema(),
+        bind_row_rules(policy, *version.schema(), *present));
     // An estimate of the compiled conditions, and of the bits of small tables.
     const std::size_t bytes = (32'768 * (1 + policy.rules.size())) + (16 * key.size());
     entries_.put(key, std::make_shared<const Entry>(Entry{parameters, filter}), bytes);
     return filter;
   }
+
+  WithheldRows& withheld() { return withheld_; }
 
  private:
   struct Entry {
@@ -190,14 +211,39 @@ class RowFilterCache {
   exec::Views& views_;
   env::Cache<std::string, std::shared_ptr<const Entry>> entries_{
       {.bytes_max = 4 * env::CachePool::of_process().stream_bytes()}};
+  WithheldRows withheld_;
 };
+
+CallerRules PolicyFilter::rules_in(const history::Store& store, RowFilterCache& cache) const {
+  return {store, shared_from_this(), [this, &cache](const table::SchemaVersion& version) {
+            return version.schema() == schema_ ? shared_from_this()
+                                               : cache.get(store_, policy_, version);
+          }};
+}
+
+std::shared_ptr<const table::RowFilter> PolicyFilter::for_image(
+    const table::Image& image, Position head, const std::shared_ptr<base::Budget>& budget) const {
+  if (!rules_ || rules_->empty()) return shared_from_this();
+  const std::shared_ptr<RowFilterCache> cache(cache_);
+  history::Store limited = store_;
+  limited.budget = budget;
+  return cache->withheld().filter_for(rules_in(limited, *cache), image, head);
+}
+
+Result<bool> PolicyFilter::withholds(const table::Image& image, TableId table,
+                                     std::string_view id) const {
+  if (!rules_) return rules_.error();
+  if (image.branch() == manifest::kMainIncarnation) return false;
+  const std::shared_ptr<RowFilterCache> cache(cache_);
+  return cache->withheld().would_withhold(rules_in(store_, *cache), image, table, id);
+}
 
 }  // namespace
 
 history::RowFilterSource make_row_filter_source(exec::Views& views) {
   return [cache = std::make_shared<RowFilterCache>(views)](const history::Store& store,
                                                            const table::SchemaVersion& version) {
-    return cache->get(store, version);
+    return cache->get(store, store.rows, version);
   };
 }
 

@@ -13,11 +13,22 @@
 
 namespace braid::engine {
 
+/// The names in a condition that show further rows if they match nothing.
+struct RevealingNames {
+  /// As in `row.secret IS NULL`.
+  std::vector<std::string> properties = {};
+  /// As in `NOT row:Secret`.
+  std::vector<std::string> labels = {};
+  /// A message for each such value that is not in its enum, as in `row.level <> 'secrte'`.
+  std::vector<std::string> mismatches = {};
+};
+
 /// What the condition of a row rule refers to.
 struct RowRuleNames {
   std::vector<std::string> properties = {};
   std::vector<std::string> labels = {};
   std::vector<std::string> parameters = {};
+  RevealingNames revealing = {};
   /// Its comparisons that the schema shows can never match.
   std::vector<std::string> warnings = {};
 };

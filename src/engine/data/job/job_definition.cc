@@ -220,8 +220,34 @@ Result<std::vector<const schema::NodeType*>> job_result_types(const job::Definit
   return types;
 }
 
-Status check_job_definition(const job::Definition& definition, const SnapshotCore& input,
+// A search without a source checks the names, and does not copy the graph.
+Status check_job_selection(const job::Definition& definition, const Snapshot& input) {
+  Value::Object options;
+  if (!definition.types.empty())
+    columnar::append_field(options, "labels",
+                           Value::List(definition.types.begin(), definition.types.end()));
+  if (!definition.edges.empty())
+    columnar::append_field(options, "types",
+                           Value::List(definition.edges.begin(), definition.edges.end()));
+  const auto* const weight = columnar::find_field_as<std::string>(definition.options, "weight");
+  if (weight != nullptr && !definition.algorithm.empty()) {
+    columnar::append_field(options, "weight", *weight);
+    columnar::append_field(options, "defaultWeight", 1.0);
+  }
+  if (options.names.empty()) return Unit{};
+  Parameters parameters;
+  parameters["options"] = std::move(options);
+  QueryOptions cypher;
+  cypher.language = Language::kCypher;
+  const auto checked =
+      input.query("CALL algo.shortestPath(null, null, $options)", parameters, cypher);
+  return checked ? Status(Unit{}) : base::without_span(checked.error());
+}
+
+Status check_job_definition(const job::Definition& definition,
+                            const std::shared_ptr<const SnapshotCore>& pinned,
                             const schema::Schema& target) {
+  const SnapshotCore& input = *pinned;
   if (definition.algorithm.empty() == definition.external.empty())
     return Error(ErrorCode::bad_request, "a job needs either an algorithm or an external name");
   BRAID_TRY(check_job_names({definition.algorithm + definition.external}));
@@ -230,6 +256,8 @@ Status check_job_definition(const job::Definition& definition, const SnapshotCor
   if (const schema::Schema& schema = input.image().schema(); !schema.is_schemaless()) {
     BRAID_TRY(check_job_types(definition.types, schema.node_types(), "node"));
     BRAID_TRY(check_job_types(definition.edges, schema.edge_types(), "edge"));
+  } else {
+    BRAID_TRY(check_job_selection(definition, Snapshot(pinned)));
   }
   BRAID_TRY(job_result_types(definition, target));
   if (definition.algorithm.empty()) return Unit{};
@@ -245,7 +273,9 @@ Status check_job_definition(const job::Definition& definition, const SnapshotCor
   BRAID_ASSIGN(auto root, input.core()->root());
   const Snapshot no_rows(
       std::make_shared<const SnapshotCore>(input.core(), std::move(root), std::move(empty)));
-  BRAID_TRY(call_job_procedure(definition, no_rows, Value(), {}));
+  job::Definition checked = definition;
+  if (input.image().schema().is_schemaless()) checked.types = checked.edges = {};
+  BRAID_TRY(call_job_procedure(checked, no_rows, Value(), {}));
   return Unit{};
 }
 

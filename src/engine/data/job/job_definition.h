@@ -3,6 +3,7 @@
 // Threads: any.
 #pragma once
 
+#include <memory>
 #include <vector>
 
 #include "braid/job.h"
@@ -18,8 +19,11 @@ std::vector<const schema::NodeType*> job_node_types(const job::Definition& defin
 Result<std::vector<const schema::NodeType*>> job_result_types(const job::Definition& definition,
                                                               const schema::Schema& schema);
 
-/// Finds the errors that do not depend on the data, without running the algorithm on it.
-Status check_job_definition(const job::Definition& definition, const SnapshotCore& input,
+/// `type_error` for a label, edge type or weight that no row of a schemaless graph has.
+Status check_job_selection(const job::Definition& definition, const Snapshot& input);
+/// Finds unknown names and invalid options, without running the algorithm on the data.
+Status check_job_definition(const job::Definition& definition,
+                            const std::shared_ptr<const SnapshotCore>& pinned,
                             const schema::Schema& target);
 
 Result<std::vector<job::NodeResult>> compute_job(const job::Definition& definition,

@@ -43,7 +43,7 @@ Result<domain::JobRecord> pin_new_job(engine::GraphCore& core, domain::JobRecord
         .with("branch", record.branch)
         .with("remedy", "create a branch from the commit, and submit the job there");
   }
-  BRAID_TRY(engine::check_job_definition(record.definition, *input, target->image().schema()));
+  BRAID_TRY(engine::check_job_definition(record.definition, input, target->image().schema()));
   return record;
 }
 

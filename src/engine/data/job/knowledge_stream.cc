@@ -11,6 +11,7 @@
 #include "engine/core/access/permit.h"
 #include "engine/core/guarded.h"
 #include "engine/data/job/job_access.h"
+#include "engine/data/job/job_definition.h"
 #include "formats/output/arrow_batches.h"
 #include "formats/output/buffered_sink.h"
 #include "txn/domain/job/stream_cursor.h"
@@ -37,6 +38,14 @@ Result<output::ExportTable> streamed_table(const Definition& definition, const t
   return Error(ErrorCode::bad_request,
                fmt::format("the job reads no {} type \"{}\"", is_edge ? "edge" : "node", name))
       .with("type", name);
+}
+
+/// A worker would take the empty stream of a misspelt name for a graph without those rows.
+Status check_streamed_name(const StreamOptions& options, const Snapshot& input) {
+  const std::string& name = options.type.empty() ? options.edge : options.type;
+  Definition streamed;
+  if (name != "*") (options.type.empty() ? streamed.edges : streamed.types).push_back(name);
+  return engine::check_job_selection(streamed, input);
 }
 
 class KnowledgeStream {
@@ -117,6 +126,8 @@ Result<StreamProgress> stream(const Graph& graph, JobId id, const StreamOptions&
     BRAID_ASSIGN(std::string key, domain::find_cursor_key(engine::job_view(*root), id));
     BRAID_ASSIGN(const auto input, engine::job_input(core, record, permit.caller()));
     BRAID_ASSIGN(const auto rows, streamed_table(record.definition, input->image(), options));
+    if (options.cursor.empty() && input->image().schema().is_schemaless())
+      BRAID_TRY(check_streamed_name(options, Snapshot(input)));
     const ExportSink output = permit.interruptible(sink);
     const ExportSink guarded_sink = [&](std::string_view piece) {
       return write::call_out("sink", [&] { return output(piece); });

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/util/warnings.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/request_vectors.h"
 #include "engine/data/review/merge_preview.h"
@@ -79,7 +80,7 @@ Result<BoundCheck> bind_check(GraphCore& core, const review::Check& check,
   }
   // Each of these warnings is about a comparison that can never be true.
   if (statement.warnings) {
-    const std::vector<std::string> warnings = statement.warnings(used, 0);
+    const std::vector<Warning> warnings = statement.warnings(used, 0);
     if (!warnings.empty()) return Error(ErrorCode::type_error, warnings.front());
   }
   BRAID_ASSIGN(auto parameters, query->bind(used));
@@ -195,7 +196,8 @@ Result<std::vector<review::CheckResult>> run_checks(GraphCore& core, const Calle
     }
     if (warns && result.passed() && preview->catalog()->schema().is_schemaless()) {
       if (const Status ran = warn_of_unused_names(head, *preview, check, commits, result); !ran)
-        result.found.warnings.push_back("its names were not verified: " + ran.error().message());
+        result.found.warnings.push_back(base::note(
+            "unverified_names", "its names were not verified: " + ran.error().message()));
     }
     BRAID_TRY(store.poll());
     for (const std::vector<Value>& row : result.found.rows) {

@@ -102,8 +102,7 @@ Result<Receipt> set_protection(Graph& graph, std::string_view branch,
                                    if (change == nullptr) return Unit{};
                                    BRAID_TRY(engine::validate_checks(snapshot, change->checks));
                                    BRAID_ASSIGN(arguments, arguments_to_commit(core, *change));
-                                   if (write::is_rehearsed(*permit.options(options))) return Unit{};
-                                   return core.upgrade_format(domain::kIndependentApprovalFormat);
+                                   return Unit{};
                                  });
   };
   return permit.run(

@@ -99,10 +99,7 @@ Status fail_unless(Call& call, bool is_intact) {
 Result<Graph> open_source(const Call& call) {
   OpenOptions open = call.open_options();
   open.background_projections = false;
-  BRAID_ASSIGN(Graph graph, call.open_for_reading(open));
-  if (const auto is_behind = graph.awaits_recovery(); is_behind && *is_behind)
-    call.note("waiting for that writer, or recovering the graph if it has exited");
-  return graph;
+  return call.open_unrecovered(open);
 }
 
 Status run_copy(Call& call) {
@@ -114,6 +111,7 @@ Status run_copy(Call& call) {
   BRAID_TRY(call.reply(object));
   if (report.source_changed) {
     call.note(
+        "source_changed",
         "the source has changes that the copy lacks; to move a graph, stop its writers and copy "
         "it again");
   }
@@ -147,7 +145,8 @@ Status run_backup(Call& call) {
   BRAID_TRY(call.reply(object, text));
   for (const Error& finding : report.findings) {
     const std::string* const file = finding.detail("file");
-    call.note(fmt::format("an earlier backup is damaged, and this one does not use {}",
+    call.note("skipped_damage",
+              fmt::format("an earlier backup is damaged, and this one does not use {}",
                           printable(file == nullptr ? finding.message() : *file)));
   }
   return fail_unless(call, omitted.empty());
@@ -235,24 +234,28 @@ Status run_repair(Call& call) {
   append_field(object, "commits_lost", std::move(commits));
   BRAID_TRY(reply_with_findings(call, object, text, report.findings));
   if (report.outcome == RepairReport::Outcome::kRebuilt && !report.findings.empty())
-    call.note("the damage that was found has been repaired");
+    call.note("repaired", "the damage that was found has been repaired");
   if (report.outcome == RepairReport::Outcome::kRebuilt && arguments.has(kInto))
-    call.note("no data is lost, so the graph was repaired in place and <into> was not used"_refs);
+    call.note("repaired",
+              "no data is lost, so the graph was repaired in place and <into> was not used"_refs);
   if (report.outcome != RepairReport::Outcome::kDamaged) return Unit{};
-  call.note("nothing was changed; add <into NEW> to salvage the graph with these losses"_refs);
+  call.note("next_step",
+            "nothing was changed; add <into NEW> to salvage the graph with these losses"_refs);
   const auto is_of_data_file = [](const Error& finding) {
     const std::string* const file = finding.detail("file");
     return file != nullptr && file->find("objects/") != std::string::npos;
   };
   if (std::ranges::all_of(report.findings, is_of_data_file))
-    call.note("if only past versions are damaged, expiring them with cleanup loses less");
+    call.note("next_step",
+              "if only past versions are damaged, expiring them with cleanup loses less");
   return fail_unless(call, false);
 }
 
 }  // namespace
 
 void note_skipped(const Call& call, const std::vector<Error>& skipped) {
-  for (const Error& error : skipped) call.note("skipped: " + printable(to_string(error)));
+  for (const Error& error : skipped)
+    call.note("skipped_damage", "skipped: " + printable(to_string(error)));
 }
 
 CopyOptions copy_options(const Call& call) {

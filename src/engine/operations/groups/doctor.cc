@@ -39,7 +39,7 @@ Value limits() {
 
 Status run_doctor(Call& call) {
   const std::string graph = printable_graph_of(call.arguments());
-  BRAID_ASSIGN(const Graph opened, call.open_for_reading());
+  BRAID_ASSIGN(const Graph opened, call.open_unrecovered());
   // Sizes include hidden rows.
   BRAID_ASSIGN(engine::GraphCore* const core,
                engine::Permit(opened).core({engine::need::all_rows()}));

@@ -13,7 +13,8 @@ constexpr Field kType{.name = "type",
                       .placeholder = "TYPE",
                       .help = "Only this node type or label; may be repeated",
                       .repeats = true};
-constexpr Field kAll = flag_field("all", "Also recompute the vectors that are not null");
+constexpr Field kAll =
+    flag_field("all", "Recompute every vector, and change to the model in BRAID_EMBED_MODEL");
 constexpr Field kRowsPerCommit =
     positive_field("rows_per_commit", "N", "Commit after this many rows").with_default("1024");
 
@@ -52,7 +53,7 @@ void declare(Operations& table) {
        .examples = {"braid embed notes.braid", "braid embed notes.braid --type Note --all"},
        .fields = fields(kGraph, kType, kAll, kRowsPerCommit, kBranch, kFence, kActor, kPurpose,
                         kLockFields),
-       .access = {{kChange, kRead}, {"mutate", "apply"}},
+       .access = {{kChange, kRead, kSchemaApply}, {"mutate", "apply", "apply_schema"}},
        .run = run_embed,
        .not_in = not_in_mcp_or_cypher("it runs long and calls another service")});
 }

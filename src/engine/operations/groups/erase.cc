@@ -108,21 +108,25 @@ Value::Object erase_object(const EraseReport& report) {
 
 void reply_notes(const Call& call, const EraseReport& report) {
   if (!report.namesakes.empty()) {
-    call.note(
-        "rows that may be other versions of these remain; see \"namesakes\", and erase "
-        "them too if they were relabelled before the conversion");
+    call.note("erasure_traces",
+              "rows that may be other versions of these remain; see \"namesakes\", and erase "
+              "them too if they were relabelled before the conversion");
   }
   if (!report.derived_ids.empty()) {
     call.note(
+        "erasure_traces",
         "MERGE derived the ids of remaining rows from rows that are gone, so they can confirm a "
         "guess of an erased value; see \"derived_ids\", and erase those rows too");
   }
   if (report.bucket_keeps_versions == false) return;
-  call.note(fmt::format(
-      "{}: erased data stays in the earlier versions of the graph's objects until you delete "
-      "them or a lifecycle rule expires them",
-      report.bucket_keeps_versions ? "the bucket keeps versions"
-                                   : "the bucket does not tell whether it keeps versions; if so"));
+  call.note(
+      "erasure_traces",
+      fmt::format(
+          "{}: erased data stays in the earlier versions of the graph's objects until you delete "
+          "them or a lifecycle rule expires them",
+          report.bucket_keeps_versions
+              ? "the bucket keeps versions"
+              : "the bucket does not tell whether it keeps versions; if so"));
 }
 
 Status run_erase(Call& call) {

@@ -124,8 +124,8 @@ Result<ExportReport> write_export(Call& call, const Snapshot& snapshot) {
     return ExportReport();
   }
   const ExportFormat format = file_format_of(arguments);
-  const ExportOptions selected{arguments.texts(kType),
-                               arguments.has(kColumns) || /*LOSSY*/ arguments.has(kLossy)};
+  const ExportOptions selected{arguments.texts(kType), arguments.has(kColumns),
+                               arguments.has(kLossy)};
   if (has_path(arguments)) {
     const std::string path = arguments.text(kOutput);
     BRAID_ASSIGN(engine::OutputTarget* const files, call.output_files());
@@ -149,7 +149,7 @@ Status run_export(Call& call) {
   BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, call.arguments()));
   BRAID_ASSIGN(const ExportReport written, write_export(call, snapshot));
   BRAID_TRY(call.flush());
-  for (const std::string& warning : written.warnings) call.note(printable(warning));
+  for (const Warning& warning : written.warnings) call.note(warning);
   return Unit{};
 }
 

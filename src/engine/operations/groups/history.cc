@@ -60,7 +60,7 @@ base::MarkedText check_log(const Arguments& arguments) {
 
 Status reply_row_history(Call& call, const RowHistory& row) {
   if (row.is_truncated)
-    call.note("cleanup has removed earlier history; the list may be incomplete");
+    call.note("expired_history", "cleanup has removed earlier history; the list may be incomplete");
   std::string text;
   std::vector<CommitInfo> commits;
   for (const RowHistory::Entry& entry : row.entries) {

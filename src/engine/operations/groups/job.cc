@@ -251,7 +251,8 @@ Status run_run(Call& call) {
       if (!outcome->receipt.replayed) BRAID_TRY(reply_outcome(call, *outcome));
     } else if (outcome.error().reason() == ErrorReason::kWrongJobState) {
       // Another process has claimed or ended it.
-      call.note(fmt::format("skipped job {}: {}", id.value, outcome.error().message()));
+      call.note("postponed",
+                fmt::format("skipped job {}: {}", id.value, outcome.error().message()));
     } else if (status) {
       status = outcome.error();
     }

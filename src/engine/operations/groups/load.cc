@@ -18,6 +18,7 @@
 #include "engine/operations/load_report.h"
 #include "engine/operations/refresh.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/vector_fields.h"
 #include "engine/operations/words.h"
 #include "formats/input/omnigraph_id.h"
 
@@ -84,6 +85,7 @@ LoadOptions load_options_of(const Arguments& arguments) {
   load.from = arguments.text(kFrom);
   load.memory_bytes = memory_of(arguments.text(kMemory)).value_or(load.memory_bytes);
   load.skip_bad_rows = arguments.has(kRejects);
+  load.given_vectors = arguments.has(kGivenVectors);
   load.dry_run = arguments.has(kDryRun);
   load.allow_empty = arguments.has(kAllowEmpty);
   return load;
@@ -98,7 +100,8 @@ Status reply_outcome(Call& call, const Receipt& receipt, const Value::Object& pl
   if (arguments.has(kDryRun)) append_field(object, "dry_run", true);
   append_fields(object, plan);
   if (receipt.replayed && plan.names.empty())
-    call.note("this load was committed earlier; its rows were not checked or saved again");
+    call.note("replayed",
+              "this load was committed earlier; its rows were not checked or saved again");
   return receipt.commit ? call.reply_committed(object) : call.reply(object);
 }
 
@@ -120,7 +123,8 @@ Result<Receipt> load_files(Call& call, Graph& graph, std::vector<InputFile> file
   }
   Result<Receipt> second = load_and_report(call, graph, sources_of(call, files), options);
   if (!second) return may_be_replay ? receipt : second;
-  call.note("the input has OmniGraph's ids, so all of it was read again with <ids omnigraph>"_refs);
+  call.note("omnigraph_ids",
+            "the input has OmniGraph's ids, so all of it was read again with <ids omnigraph>"_refs);
   return second;
 }
 
@@ -153,8 +157,7 @@ Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const Loa
       sources.push_back({call.stream_input(file.path), *file.rdf_syntax, arguments.text(kBase)});
     }
     BRAID_ASSIGN(const RdfLoadResult result, load_rdf(graph, std::move(sources), settings));
-    for (const std::string& text : engine::vector_warnings(result.receipt))
-      call.notify({{{"warning"}, {text}}, fmt::format("warning: {}\n", text)});
+    for (const Warning& warning : engine::vector_warnings(result.receipt)) call.warn(warning);
     return reply_outcome(call, result.receipt);
   });
 }
@@ -223,10 +226,11 @@ void declare(Operations& table) {
            {"braid load shop.braid --data people.jsonl --data orders.jsonl --key import-7",
             "braid load shop.braid --data people.csv --type Person --rejects bad.csv",
             "braid load shop.braid --data knows.csv --type Knows --from-column a --to-column b"},
-       .fields = fields(kGraph, kData, kInfer, kAuto, input_fields(), kBase, kRdfGraph, kMode,
-                        kAllowEmpty, kDryRun, kRejects, kFrom, kMemory, refresh_fields(),
-                        kYes.with_help("Allow <mode overwrite> or <= refresh> to delete rows"_refs),
-                        kBranchWriteFields, kWriteFields),
+       .fields =
+           fields(kGraph, kData, kInfer, kAuto, input_fields(), kBase, kRdfGraph, kMode,
+                  kAllowEmpty, kGivenVectors, kDryRun, kRejects, kFrom, kMemory, refresh_fields(),
+                  kYes.with_help("Allow <mode overwrite> or <= refresh> to delete rows"_refs),
+                  kBranchWriteFields, kWriteFields),
        .access = {{kChange, kRead, kBranchCreate, kSchemaApply},
                   {"load", "create_branch", "apply_schema", "review"}},
        .check = check_load,

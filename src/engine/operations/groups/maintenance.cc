@@ -76,12 +76,14 @@ Status reply_cleanup(Call& call, const CleanupReport& report) {
   if (report.lacked_space) {
     append_field(object, "lacked_space", true);
     call.note(
+        "postponed",
         "there was no disk space to rewrite files, so some expired data remains; free space and "
         "run cleanup again");
   }
   if (report.kept_for_reader) {
     append_field(object, "kept_for_reader", report.kept_for_reader->value);
     call.note(
+        "postponed",
         "a running reader still needs some expired data; run cleanup again when it has ended");
   }
   return reply_with_holders(call, std::move(object), report);

@@ -206,11 +206,11 @@ Status run_resolve(Call& call) {
     BRAID_TRY(call.reply_committed(
         make_fields({{"resolved", resolution.conflict}, {"unresolved", left}})));
     if (left == 0 && (pending.undo || pending.is_cherry_pick)) {
-      call.note(fmt::format("all conflicts are resolved; repeat the {} to commit",
-                            operation_of(pending)));
+      call.note("next_step", fmt::format("all conflicts are resolved; repeat the {} to commit",
+                                         operation_of(pending)));
     } else if (left == 0) {
-      call.note(fmt::format("all conflicts are resolved; merge {} again to commit",
-                            printable(pending.source)));
+      call.note("next_step", fmt::format("all conflicts are resolved; merge {} again to commit",
+                                         printable(pending.source)));
     }
     return Unit{};
   });

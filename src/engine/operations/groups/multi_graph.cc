@@ -22,19 +22,7 @@ namespace {
 constexpr Field kTransaction =
     argument_field("transaction", "The id from <@transaction list>"_refs);
 
-/// After a crash, readers of a directory miss the last record until a writer has opened it.
-Status publish_last_record(const Call& call) {
-  const std::string location = graph_of(call.arguments());
-  if (call.holds_graph() || has_url_scheme(location)) return Unit{};
-  BRAID_ASSIGN(const Graph reader, engine::open_graph(location, {.read_only = true}));
-  BRAID_ASSIGN(const bool is_behind, reader.awaits_recovery());
-  if (!is_behind) return Unit{};
-  BRAID_ASSIGN(Graph writer, engine::open_graph(location, {.lock_wait_ms = 0}));
-  return writer.close();
-}
-
 Status run_list(Call& call) {
-  static_cast<void>(publish_last_record(call).ok());  // otherwise the next call prints a note
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
   BRAID_ASSIGN(const auto info, multi_graph::unfinished(graph));
   QueryResult result;
@@ -60,7 +48,8 @@ Status run_settle(Call& call) {
     BRAID_ASSIGN(const auto info,
                  multi_graph::settle(graph, arguments.text(kTransaction), arguments.text(kActor)));
     if (!info)
-      call.note("nothing was settled: the graph has no unfinished transaction with this id");
+      call.note("nothing_to_do",
+                "nothing was settled: the graph has no unfinished transaction with this id");
     return call.reply(ended_value(info));
   });
 }

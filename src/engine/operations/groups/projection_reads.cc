@@ -112,7 +112,8 @@ Status run_changes(Call& call) {
     return --left > 0;
   }));
   if (is_empty && filter.after == Sequence{} && !(filter.branch + filter.type).empty())
-    call.note("no commit has ever matched; check the spelling of <branch> and <type>"_refs);
+    call.note("unknown_label",
+              "no commit has ever matched; check the spelling of <branch> and <type>"_refs);
   return Unit{};
 }
 
@@ -132,7 +133,7 @@ Status run_lineage(Call& call) {
   BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   BRAID_ASSIGN(const Lineage lineage, read_lineage(snapshot, named_row(arguments)));
   if (lineage.is_truncated)
-    call.note("cleanup has removed earlier history; the list may be incomplete");
+    call.note("expired_history", "cleanup has removed earlier history; the list may be incomplete");
   QueryResult rows{audit_columns(), {}};
   rows.columns.insert(rows.columns.end(), {"change", "merged_by"});
   for (const Lineage::Entry& entry : lineage.entries) {

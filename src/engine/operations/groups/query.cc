@@ -14,6 +14,7 @@
 #include "engine/operations/common_fields.h"
 #include "engine/operations/query_input.h"
 #include "engine/operations/text/text.h"
+#include "engine/operations/vector_fields.h"
 #include "engine/operations/vectors.h"
 #include "engine/operations/words.h"
 #include "engine/statements/result_types.h"
@@ -76,6 +77,7 @@ QueryOptions query_options(const Arguments& arguments, Language language) {
   query.threads = static_cast<std::uint32_t>(
       std::min<std::uint64_t>(arguments.number(kQueryThreads).value_or(0), UINT32_MAX));
   query.exact_search = arguments.has(kExact);
+  query.partial_search = arguments.has(kPartial);
   return query;
 }
 
@@ -98,12 +100,11 @@ Status stream_rows(Call& call, QueryCursor& cursor) {
 }
 
 /// After the statement has succeeded: with --json, the standard error of a failure is one object.
-void reply_query_warnings(const Call& call, const std::vector<std::string>& warnings,
+void reply_query_warnings(const Call& call, const std::vector<Warning>& warnings,
                           const QueryInput& input, std::size_t i) {
-  for (const std::string& warning : warnings) {
-    const std::string text =
-        input.script->size() > 1 ? fmt::format("statement {}, {}", i + 1, warning) : warning;
-    call.notify({{{"warning"}, {text}}, fmt::format("warning: {}\n", printable(text))});
+  for (const Warning& warning : warnings) {
+    const std::string place = input.script->size() > 1 ? fmt::format("statement {}, ", i + 1) : "";
+    call.warn(Warning::received(place + warning));
   }
 }
 
@@ -115,7 +116,7 @@ Status reply_result_file(Call& call, const Snapshot& snapshot, const QueryInput&
                    snapshot, {input.script->statement(0).text, query.name, query.language},
                    input.parameters, query));
   if (omits_vectors(call.arguments())) VectorOmitter().omit(rows.result);
-  const std::vector<std::string> warnings = rows.result.warnings;
+  const std::vector<Warning> warnings = rows.result.warnings;
   BRAID_TRY(call.arguments().text(kQueryFormat) == "arrow"
                 ? engine::write_arrow_result(rows, call.output_sink())
                 : engine::write_parquet_result(std::move(rows), call.output_sink()));
@@ -206,6 +207,7 @@ Status run_script(Call& call, Graph graph, const QueryInput& input) {
   const QueryOptions query = query_options(call.arguments(), script.language());
   MutateOptions options{write_options_of(call.arguments())};
   options.all = call.arguments().has(kYes);
+  options.given_vectors = call.arguments().has(kGivenVectors);
   options.memory_bytes_max = query.memory_bytes_max;
   options.language = query.language;
   options.time_ms_max = query.time_ms_max;
@@ -257,7 +259,7 @@ void declare(Operations& table) {
                     "braid query shop.braid -e 'MATCH (p:Person) RETURN p.slug'"},
        .fields = fields(kGraph, kQueryName, kQueryInputFields, kReadFields, kQueryFormat,
                         kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kTempSpace, kQueryThreads,
-                        kExplain, kProfile, kExact, kSqlActor),
+                        kExplain, kProfile, kExact, kPartial, kSqlActor),
        .access = {{kRead, kDomainRead}},
        .check = require_query,
        .run = run_query,
@@ -268,9 +270,10 @@ void declare(Operations& table) {
        .examples = {"braid mutate shop.braid -e 'query q() { update Person set { age: 31 } "
                     "where slug = \"ann\" }'",
                     "braid mutate shop.braid --file changes.cypher"},
-       .fields = fields(kGraph, kQueryName, kQueryInputFields,
-                        kYes.with_help("Allow an update or delete of all rows of a type"),
-                        kRowFields, kTimeout, kMemory, kBranchWriteFields, kWriteFields),
+       .fields =
+           fields(kGraph, kQueryName, kQueryInputFields,
+                  kYes.with_help("Allow an update or delete of all rows of a type"), kGivenVectors,
+                  kRowFields, kTimeout, kMemory, kBranchWriteFields, kWriteFields),
        .access = {{kChange, kRead, kDomainRead, kDomainChange, kBranchCreate, kBranchDelete,
                    kBranchMerge, kSchemaApply, kBranchReview},
                   {"mutate", "create_branch", "delete_branch", "merge", "commit", "apply_schema",

@@ -30,7 +30,7 @@ Status run_list(Call& call) {
                          each.age_ms, each.memory_bytes,
                          is_shown ? Value(well_formed(each.statement)) : Value()});
   }
-  if (!call.holds_graph()) call.note("no server is running on this graph");
+  if (!call.holds_graph()) call.note("nothing_to_do", "no server is running on this graph");
   return call.reply_rows(rows);
 }
 

@@ -17,6 +17,7 @@
 #include "engine/operations/groups/search_properties.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
+#include "engine/operations/vector_fields.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 
@@ -99,15 +100,16 @@ Status run_search(Call& call) {
   QueryOptions options;
   options.language = Language::kCypher;
   options.exact_search = call.arguments().has(kExact);
+  options.partial_search = call.arguments().has(kPartial);
   options.cancellation = call.arguments().cancellation;
   BRAID_ASSIGN(const Statement statement, search_statement(snapshot, json_fields(call.arguments()),
                                                            options, &call.arguments().operation()));
   const Result<QueryResult> rows = snapshot.query(statement.text, statement.parameters, options);
   if (!rows) return without_position(rows.error());
-  for (const std::string& warning :
+  for (const Warning& warning :
        query_warnings(snapshot, statement.text, statement.parameters, options.language))
-    call.note(printable(warning));
-  for (const std::string& warning : rows->warnings) call.note(printable(warning));
+    call.warn(warning);
+  for (const Warning& warning : rows->warnings) call.warn(warning);
   return call.reply_rows(*rows);
 }
 
@@ -307,15 +309,16 @@ Result<std::vector<RowCount>> count_rows(const Snapshot& snapshot) {
 }
 
 void declare(Operations& table) {
-  table.push_back({.name = "search",
-                   .summary = "Find nodes by text, by vector or by both",
-                   .examples = {"braid search shop.braid Product --text 'a lamp for reading'",
-                                "braid search shop.braid Product --vector '[1,0]'"},
-                   .fields = fields(kGraph, kSearchFields, kExact, kReadFields, kRowFields),
-                   .access = reads_graph(),
-                   .check = check_options,
-                   .run = run_search,
-                   .not_in = {.cypher = "Cypher has the search procedures"}});
+  table.push_back(
+      {.name = "search",
+       .summary = "Find nodes by text, by vector or by both",
+       .examples = {"braid search shop.braid Product --text 'a lamp for reading'",
+                    "braid search shop.braid Product --vector '[1,0]'"},
+       .fields = fields(kGraph, kSearchFields, kExact, kPartial, kReadFields, kRowFields),
+       .access = reads_graph(),
+       .check = check_options,
+       .run = run_search,
+       .not_in = {.cypher = "Cypher has the search procedures"}});
   table.push_back({.name = "count",
                    .summary = "Count the rows of each type",
                    .examples = {"braid count shop.braid"},

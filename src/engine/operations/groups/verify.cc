@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/util/warnings.h"
 #include "braid/storage.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
@@ -17,8 +18,15 @@ constexpr Field kDeep = flag_field("deep", "No effect: verify always reads the w
 
 /// If the graph is too damaged to open, checks its files directly.
 Result<VerifyReport> verify_graph(const Call& call) {
-  const Result<Graph> graph = call.open_for_reading();
-  if (graph) return graph->verify();
+  const Result<Graph> graph = call.open_unrecovered();
+  if (graph) {
+    if (const auto is_behind = graph->awaits_recovery(); is_behind && *is_behind) {
+      call.note("unverified_commits",
+                "the latest commits are not verified, because their writer is stalled or has "
+                "exited; if it has exited, run \"<@optimize>\" and verify again"_refs);
+    }
+    return graph->verify();
+  }
   const Error& cause = graph.error();
   if (cause.code() != ErrorCode::corrupt || is_state_damage(cause)) return cause;
   if (is_storage_url(graph_of(call.arguments()))) return VerifyReport{.findings = {cause}};
@@ -33,7 +41,10 @@ Status run_verify(Call& call) {
   if (!wants_json(call.arguments())) {
     for (const Error& warning : report.warnings) {
       const std::string text = error_text(warning, nullptr);
-      call.notify({.text = "warning" + text.substr(text.find(':'))});
+      const std::size_t begin = text.find(": ") + 2;
+      const std::size_t end = text.find('\n');
+      const Warning found = base::note("derived_file", text.substr(begin, end - begin));
+      call.notify({.text = "warning: " + found + text.substr(end)});
     }
   }
   return call.reply(verify_object(report), verify_text(report));

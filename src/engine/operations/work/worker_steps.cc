@@ -50,7 +50,8 @@ Status WorkerSteps::commit(Graph& graph, WorkerState& state) const {
   }
   if (const Status removed = queues.remove_dead_branches(write_.actor);
       !removed && matters(removed.error()))
-    call_.note("the branch of an earlier attempt was not deleted: " + to_string(removed.error()));
+    call_.note("postponed",
+               "the branch of an earlier attempt was not deleted: " + to_string(removed.error()));
   return Unit{};
 }
 
@@ -84,7 +85,8 @@ Result<Receipt> WorkerSteps::commit_end(Graph& graph, Attempt& attempt) const {
     fail_attempt(attempt, name_of(merged.error().code()));
     // This fails too if the cause was a lost lease.
     BRAID_ASSIGN(Receipt retried, queues.finish(ticket, attempt.finish, write_));
-    call_.note(fmt::format("{} was not merged: {}", attempt.branch, to_string(merged.error())));
+    call_.note("postponed",
+               fmt::format("{} was not merged: {}", attempt.branch, to_string(merged.error())));
     return retried;
   }
   return queues.finish(ticket, attempt.finish, write_);

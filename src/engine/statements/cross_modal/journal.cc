@@ -78,7 +78,8 @@ Result<bool> Journal::repeat(Statement& step, const SnapshotCore& snapshot, Stag
     BRAID_ASSIGN(plan, request.plan(snapshot.catalog()));
   } else {
     if (first.vectors == nullptr)
-      first.vectors = make_vector_table(core, request_for_write(core, options).limits);
+      first.vectors =
+          make_vector_table(core, request_for_write(core, options).limits, options.given_vectors);
     BRAID_ASSIGN(plan, plan_statement(core, compiled, step.parameters, options, result,
                                       first.vectors, first.first_id ? &*first.first_id : nullptr));
     runtime::Request& request = *request_of(plan);

@@ -212,7 +212,8 @@ Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const
   }
   BRAID_TRY(snapshot_->check(Action::kRead));
   // Planned like a write, so that it records what it reads.
-  const auto vectors = make_vector_table(core_, request_for_write(core_, options_).limits);
+  const auto vectors =
+      make_vector_table(core_, request_for_write(core_, options_).limits, options_.given_vectors);
   BRAID_ASSIGN(auto plan,
                plan_statement(core_, *compiled, parameters, options_, returned, vectors));
   if (!has_writes()) {

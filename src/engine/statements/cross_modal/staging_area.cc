@@ -304,8 +304,7 @@ Status StagingArea::stage_built(table::BuiltChanges built) {
     bytes_ += kStagedItemBytes + each.survivor.id.size() + each.absorbed.id.size();
     absorptions_.push_back(std::move(each));
   }
-  vector_gaps_.missing += built.counts.vector_gaps.missing;
-  vector_gaps_.stale += built.counts.vector_gaps.stale;
+  vector_gaps_.add(built.counts.vector_gaps);
   if (changes.empty()) return Unit{};
   const table::RecordPlace place = fork_.add_record(changes, schema);
   if (!built.moved.empty()) {
@@ -360,7 +359,6 @@ void StagingArea::add_vector_warnings(const table::VectorGaps& earlier, QueryRes
   // `earlier` may be of an area that this one has replaced.
   table::VectorGaps added = vector_gaps_;
   added.missing -= std::min(added.missing, earlier.missing);
-  added.stale -= std::min(added.stale, earlier.stale);
   table::add_vector_warnings(added, result.warnings);
 }
 

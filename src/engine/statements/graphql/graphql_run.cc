@@ -82,7 +82,8 @@ Result<Value::List> GraphqlRun::column(const graphql::Statement& statement, cons
     GraphCore& core = *snapshot_.core();
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());
     BRAID_ASSIGN(const auto compiled, queries_of(core).compile(query, snapshot_.catalog()));
-    const auto vectors = make_vector_table(core, request_for_write(core, writing_).limits);
+    const auto vectors =
+        make_vector_table(core, request_for_write(core, writing_).limits, writing_.given_vectors);
     BRAID_ASSIGN(auto plan, plan_statement(core, compiled, statement.parameters, writing_, result,
                                            vectors, first_id));
     const Status staged =

@@ -10,6 +10,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/coding.h"
+#include "base/util/warnings.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
@@ -264,7 +265,7 @@ class BatchedStatement {
     series_.options().time_ms_max = request.limits.time_ms;
     const auto returned = std::make_shared<QueryResult>();
     write::WriteRequest step;
-    step.vectors = make_vector_table(core_, request.limits);
+    step.vectors = make_vector_table(core_, request.limits, series_.options().given_vectors);
     step.plan = [&](const CatalogPointer& catalog) -> Result<write::WriteRequest::Plan> {
       BRAID_ASSIGN(const auto root, core_.root());
       if (root->layers->erased_at() != erased_at_) {  // the rows may hold erased values
@@ -373,7 +374,8 @@ class BatchedStatement {
       const Result<Receipt> marker = series_.commit("failed " + content);
       if (marker) {
         std::string message = is_key_used ? "it failed in an earlier attempt" : error.message();
-        if (!std::exchange(has_failure_, true)) note({"a batch was not committed: " + message});
+        if (!std::exchange(has_failure_, true))
+          note({base::note("skipped_batch", "a batch was not committed: " + message)});
         return std::optional(std::move(message));
       }
       error = marker.error();
@@ -428,9 +430,9 @@ class BatchedStatement {
     });
   }
 
-  void note(const std::vector<std::string>& warnings) {
+  void note(const std::vector<Warning>& warnings) {
     constexpr std::size_t kWarningsMax = 50;
-    for (const std::string& warning : warnings) {
+    for (const Warning& warning : warnings) {
       if (warnings_.size() < kWarningsMax && std::ranges::count(warnings_, warning) == 0)
         warnings_.push_back(warning);
     }
@@ -462,7 +464,7 @@ class BatchedStatement {
   QueryResult result_;
   commit::DomainReads reads_;
   StatementCounts counts_;
-  std::vector<std::string> warnings_;
+  std::vector<Warning> warnings_;
 };
 
 }  // namespace

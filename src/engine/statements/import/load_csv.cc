@@ -11,6 +11,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/quoting.h"
+#include "base/util/warnings.h"
 #include "formats/input/decompress.h"
 #include "formats/input/tabular/csv/plain_rows.h"
 #include "formats/input/tabular/encoding.h"
@@ -74,11 +75,11 @@ class CsvCursor final : public runtime::ProcedureCursor {
 
  private:
   /// Reports the first row of the file that has this problem.
-  void warn(std::string_view problem) {
+  void warn(base::NoteCode code, std::string_view problem) {
     constexpr std::size_t kWarningsMax = 20;
     if (!warned_.insert(problem).second || context_.warnings.size() >= kWarningsMax) return;
-    std::string text =
-        fmt::format("{}, line {}: {}", file_.text(), rows_->line(), base::plain(problem));
+    Warning text =
+        base::note(code, fmt::format("{}, line {}: {}", file_.text(), rows_->line(), problem));
     if (std::ranges::count(context_.warnings, text) == 0)
       context_.warnings.push_back(std::move(text));
   }
@@ -96,7 +97,8 @@ class CsvCursor final : public runtime::ProcedureCursor {
     if (width_ != 0) return true;
     width_ = row.fields;
     if (width_ == 1 && row.text.find_first_of(",;\t|") != std::string_view::npos)
-      warn("the row was read as one field; if it has several, give their FIELDTERMINATOR");
+      warn("delimiter",
+           "the row was read as one field; if it has several, give their FIELDTERMINATOR");
     return true;
   }
 
@@ -106,14 +108,14 @@ class CsvCursor final : public runtime::ProcedureCursor {
     for (std::size_t i = 0; i < named_width_; ++i) {
       const std::string_view name = rows_->cells()[i].text;
       if (name.empty()) {
-        warn("a column has no name and is ignored");
+        warn("skipped_column", "a column has no name and is ignored");
       } else if (!columns_.emplace(name, i).second) {
         return rows_
             ->fault("two columns have the name '" + base::excerpt(name) + "'",
                     "rename one of them, or omit WITH HEADERS to read each row as a list")
             .with("field", base::excerpt(name));
       } else if (name.starts_with(' ') || name.ends_with(' ')) {
-        warn("the spaces around a column name are part of that name");
+        warn("outer_spaces", "the spaces around a column name are part of that name");
       }
     }
     return memory_.grow(2 * header_.size() + 3 * sizeof(std::string) * width_);
@@ -136,7 +138,7 @@ class CsvCursor final : public runtime::ProcedureCursor {
     std::string_view text = rows_->row().text;
     if (text.starts_with(tabular::kUtf8Bom)) text.remove_prefix(tabular::kUtf8Bom.size());
     if (named_width_ < 2 || text != header_) return false;
-    warn("skipped a row that repeats the header");
+    warn("repeated_header", "skipped a row that repeats the header");
     return true;
   }
 
@@ -147,11 +149,11 @@ class CsvCursor final : public runtime::ProcedureCursor {
       return rows_->fault(
           fmt::format("the row has a value in field {}, but the header names only {}", i + 1,
                       named_width_),
-          "quote the values that contain the delimiter, or omit WITH HEADERS to read each row as "
-          "a list");
+          "give the file's delimiter with FIELDTERMINATOR, quote the values that contain it, or "
+          "omit WITH HEADERS to read each row as a list");
     }
     if (cells.size() < named_width_)
-      warn("the row has fewer fields than the header, and missing fields are null");
+      warn("short_row", "the row has fewer fields than the header, and missing fields are null");
     return Unit{};
   }
 

@@ -15,7 +15,6 @@
 #include "engine/statements/stored_rows.h"
 #include "storage/table/kept_keys.h"
 #include "txn/commit/hold.h"
-#include "txn/commit/stored_points.h"
 #include "txn/domain/multi_graph/multi_graph_domain.h"
 #include "txn/write/embedded_write.h"
 
@@ -113,8 +112,6 @@ Result<multi_graph::Images> Draft::finish() {
   multi_graph::Images images;
   if (built.changes.empty()) return images;
   const table::Image& image = snapshot_->image().whole();
-  if (commit::stores_point(built.changes)) BRAID_TRY(core().upgrade_format(columnar::kPointFormat));
-  if (!built.marks.empty()) BRAID_TRY(core().upgrade_format(table::kMarksFormat));
   table::forget_kept_keys(built.changes);  // the rows are reversed below
   images.marks = std::move(built.marks);
   images.counts = built.counts;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/util/warnings.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
 #include "engine/core/request_vectors.h"
@@ -141,8 +142,9 @@ Result<StatementResult> CommandRun::execute(const BoundCommand& command) {
   done->returned.columns = compiled_.columns();
   done->returned.rows = result ? std::move(result->rows) : runtime::Rows();
   if (!result) {
-    done->returned.warnings.push_back("the change is committed, but the statement has no rows: " +
-                                      result.error().message());
+    done->returned.warnings.push_back(base::note(
+        "rows_not_computed",
+        "the change is committed, but the statement has no rows: " + result.error().message()));
   }
   return done;
 }

@@ -5,6 +5,7 @@
 #include "engine/statements/procedures/graph_procedure.h"
 #include "engine/statements/stored_rows.h"
 #include "query/gds/procedures.h"
+#include "txn/commit/branch_change.h"
 #include "txn/history/ancestry.h"
 
 namespace braid::engine {
@@ -23,6 +24,47 @@ Result<Value> commit_up_to(const history::Store& store, const history::Revision&
     if (!parent) return Value();
     if (parent->position <= position) return Value(parent->id.to_string());
   }
+}
+
+/// Whether no statement can reach the branch or commit of the projection any more. A later
+/// statement may have made it on a branch that is newer than `latest`.
+bool is_unreachable(const manifest::Root& latest, const gds::Owner& owner,
+                    const gds::Projection& projection) {
+  const auto is_deleted = [&latest](BranchIncarnation branch) {
+    return branch.value <= latest.position.value && latest.branch(branch) == nullptr;
+  };
+  if (owner.branch) return is_deleted(*owner.branch);
+  manifest::Branch past;
+  for (const auto& [branch, position] : projection.lineage) {
+    if (branch != BranchIncarnation{}) past.forks.push_back({branch, position});
+  }
+  if (past.forks.empty()) return false;
+  const manifest::Fork& own = past.forks.front();
+  return !commit::check_history(*latest.layers, past) ||
+         (is_deleted(own.branch) &&
+          manifest::readers_of(latest.branches)[own.branch] < own.position);
+}
+
+/// The route of a statement does not declare these actions, so they are probes.
+Result<bool> may_probe(const StatementOrigin& origin, Action action, std::string_view branch = {}) {
+  return Permit(origin.graph)
+      .allows(need::action({.action = action, .branch = branch, .is_probe = true}));
+}
+
+Result<std::optional<std::string>> database_of_owner(const StatementOrigin& origin, GraphCore& core,
+                                                     const gds::Owner& owner) {
+  StatementOrigin place = origin;
+  place.branch.clear();
+  if (!owner.branch) {
+    const bool is_readable = Permit(origin.graph).check(need::revision(owner.commit)).ok();
+    return is_readable ? std::optional(database_name(place) + '@' + owner.commit) : std::nullopt;
+  }
+  BRAID_ASSIGN(const auto latest, core.root());
+  const manifest::Branch* const branch = latest->branch(*owner.branch);
+  if (branch == nullptr) return std::optional<std::string>();
+  place.branch = branch->name;
+  BRAID_ASSIGN(const bool is_readable, may_probe(origin, Action::kRead, branch->name));
+  return is_readable ? std::optional(database_name(place)) : std::nullopt;
 }
 
 Result<gds::Scope> scope_of_statement(runtime::Context& context) {
@@ -57,16 +99,20 @@ Result<gds::Scope> scope_of_statement(runtime::Context& context) {
     position = step.up_to;
   } else if (origin.merged || origin.root->branch(origin.branch) == nullptr) {
     for (const history::Revision& commit : {origin.head, origin.merged})
-      scope.owner.commit += commit ? commit->id.to_string() : "-";
+      scope.owner.commit += commit ? commit->id.to_string() : "";
+    for (const table::LineageStep& step : context.source.image.lineage())
+      scope.lineage.emplace_back(step.branch, step.up_to);
   } else {
     scope.owner.branch = origin.root->branch(origin.branch)->incarnation;
   }
   scope.commit = [core, head, position] { return commit_up_to(core->store(), head, position); };
   scope.catalog->note_erasure(latest->layers->erased_at());
-  // A later statement may have made a projection on a branch that is newer than `latest`.
-  scope.catalog->drop_if([&latest](const gds::Catalog::Key& key, const gds::Projection&) {
-    const std::optional<BranchIncarnation>& branch = key.first.branch;
-    return branch && branch->value <= latest->position.value && latest->branch(*branch) == nullptr;
+  scope.is_administrator = [origin] { return may_probe(origin, Action::kAdmin); };
+  scope.database_of = [origin, core](const gds::Owner& owner) {
+    return database_of_owner(origin, *core, owner);
+  };
+  scope.catalog->drop_if([&latest](const gds::Catalog::Key& key, const gds::Projection& each) {
+    return is_unreachable(*latest, key.first, each);
   });
   return scope;
 }

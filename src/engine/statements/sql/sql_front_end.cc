@@ -125,7 +125,8 @@ struct SqlWrite {
       need::change(options.branch, transaction == nullptr ? "mutate" : "apply");
   const Need change_catalog = need::domain_change(domain::kSqlDomain, scope);
 
-  std::shared_ptr<embedding::VectorTable> vectors = make_vector_table(core, limits.budget);
+  std::shared_ptr<embedding::VectorTable> vectors =
+      make_vector_table(core, limits.budget, options.given_vectors);
   std::string target = {};
   bool has_mutex = false;
   /// The run without the mutex cannot go on.

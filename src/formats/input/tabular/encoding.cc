@@ -82,7 +82,14 @@ class Transcoder {
     ready_ = {out_.data(), out_.size() - to_left};
     lines_.add(ready_);
     if (consumed > 0 || is_done_) return Unit{};
-    return text_error("the text is not valid " + encoding_, file_, lines_.line(), byte_);
+    return Error(ErrorCode::parse_error, "the text is not valid " + encoding_)
+        .with("file", file_.name)
+        .with("line", lines_.line())
+        .with("byte", byte_)
+        .with("remedy", file_.has_option
+                            ? "correct that byte, or give another encoding, such as <encoding "
+                              "macintosh> or <encoding windows-1250>"_refs
+                            : "correct that byte");
   }
 
   std::unique_ptr<void, int (*)(iconv_t)> handle_;
@@ -226,8 +233,8 @@ bool names_utf8(std::string_view encoding) {
 
 std::string encoding_remedy(const TextFile& file) {
   if (!file.has_option) return "convert the whole file to UTF-8";
-  return "give the file's encoding, as in <encoding windows-1252> or <encoding utf-16le>, or "
-         "convert it to UTF-8"_refs;
+  return "give the file's encoding, as in <encoding windows-1252>, <encoding macintosh> or "
+         "<encoding utf-16le>, or convert it to UTF-8"_refs;
 }
 
 Result<load::ByteSource> transcoded(load::ByteSource source, const std::string& encoding,

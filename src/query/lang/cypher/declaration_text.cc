@@ -79,14 +79,17 @@ std::string statement_end(const schema::NamedDeclaration& declaration) {
                          properties, schema::shown_analyzer(declaration.analyzer));
     case Kind::vector:
       return fmt::format(
-          "ON ({}) OPTIONS {{indexConfig: {{{}`vector.similarity_function`: '{}'{}{}}}}}",
+          "ON ({}) OPTIONS {{indexConfig: {{{}`vector.similarity_function`: '{}'{}{}{}}}}}",
           properties,
           declaration.dimensions == 0
               ? ""
               : fmt::format("`vector.dimensions`: {}, ", declaration.dimensions),
           similarity_name(declaration.metric),
           further_setting("embed.source", declaration.embed_source),
-          further_setting("embed.model", declaration.embed_model));
+          further_setting("embed.model", declaration.embed_model.empty()
+                                             ? declaration.recorded_model
+                                             : declaration.embed_model),
+          declaration.is_given ? ", `embed.given`: true" : "");
     default: return "ON (" + properties + ")";
   }
 }

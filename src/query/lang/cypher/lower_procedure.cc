@@ -218,6 +218,9 @@ StaticType Lowerer::lower_procedure_aggregate(const Term& term, const Scope& sco
   call.function = std::make_shared<const datum::AggregateFunction>(
       datum::AggregateFunction{.name = term.name, .start = nullptr});
   call.arguments = lower_arguments(*call.built_in, term.operands, scope);
+  // The text of the statement follows the declared arguments.
+  call.arguments.resize(call.built_in->arguments.size(), algebra::literal({}));
+  call.arguments.push_back(algebra::literal(term.value));
   return {field_types(call.built_in->results.front())};
 }
 

@@ -24,7 +24,7 @@ const Term* search_option(const Term* options, std::string_view name) {
 Status check_search_options(const Term& options, bool has_text, bool has_vector) {
   std::vector<std::string_view> known = {"limit", "among"};
   if (has_text) known.insert(known.end(), {"mode", "edits"});
-  if (has_vector) known.insert(known.end(), {"distance", "width"});
+  if (has_vector) known.insert(known.end(), {"distance", "width", "partial"});
   if (has_text && has_vector) known.insert(known.end(), {"k", "candidates"});
   const auto is_known = [&](std::string_view name) { return std::ranges::count(known, name) > 0; };
   if (options.kind == Term::Kind::map && std::ranges::all_of(options.names, is_known))
@@ -100,6 +100,8 @@ Expression Lowerer::lower_search_arm(const Clause& clause, std::size_t first, Ex
         search_option(options, is_text ? "edits" : "width")}) {
     arguments.push_back(term == nullptr ? Expression() : lower(*term, scope).value);
   }
+  if (const Term* const partial = is_text ? nullptr : search_option(options, "partial"))
+    arguments.push_back(lower_as(*partial, kBoolean, "the option `partial`", scope).value);
   Expression field =
       algebra::property(algebra::slot_value(node), std::string(properties[0]->value.text()));
   field.names.emplace_back(schema_.is_schemaless() ? label.value.text() : "");

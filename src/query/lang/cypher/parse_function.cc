@@ -26,6 +26,9 @@ const Term* Parser::parse_function() {
   // The error for a missing library function cites it as it was written.
   if ((name.starts_with("apoc.") || name.starts_with("gds.")) && functions::find(name) == nullptr)
     term.value = datum::Datum::string(written);
+  // A projection reports the statement that has made it.
+  if (name == "gds.graph.project")
+    term.value = datum::Datum::string(std::string(text_of({.length = UINT32_MAX})));
   expect("(");
   if (name == "all" || name == "any" || name == "none" || name == "single") {
     term.kind = Term::Kind::quantifier;

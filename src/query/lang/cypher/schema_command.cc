@@ -71,6 +71,11 @@ Status set_index_setting(const std::string& name, const Value& value,
   if (index.kind == schema::NamedDeclaration::Kind::vector) {
     if (key == "vector.dimensions") return set_dimensions(value, index);
     if (key == "vector.similarity_function") return set_similarity(value, index);
+    if (key == "embed.given") {
+      if (!value.is<bool>()) return wrong_setting(cited(key), "true or false");
+      index.is_given = *value.as<bool>();
+      return Unit{};
+    }
     if (key == "embed.source" || key == "embed.model") {
       std::string& setting = key == "embed.source" ? index.embed_source : index.embed_model;
       BRAID_ASSIGN(setting, text_setting(value, cited(key)));
@@ -88,7 +93,8 @@ Status set_index_setting(const std::string& name, const Value& value,
   return Error(ErrorCode::type_error, "this kind of index has no setting " + cited(name))
       .with("remedy",
             "a vector index takes `vector.dimensions`, `vector.similarity_function`, "
-            "`embed.source` and `embed.model`, and a full-text index takes `fulltext.analyzer`");
+            "`embed.source`, `embed.model` and `embed.given`, and a full-text index takes "
+            "`fulltext.analyzer`");
 }
 
 Status set_index_settings(const Value& settings, const std::string& prefix,

@@ -8,6 +8,7 @@
 #include "query/runtime/graph/derived_ids.h"
 #include "query/runtime/graph/integer_ids.h"
 #include "query/runtime/graph/property_reader.h"
+#include "query/runtime/graph/virtual_edges.h"
 #include "query/runtime/schemaless/label_reader.h"
 #include "query/runtime/schemaless/member_reader.h"
 #include "storage/schema/schemaless.h"
@@ -15,8 +16,7 @@
 namespace braid::runtime {
 
 GraphView::GraphView(ReadContext context)
-    : context_(std::move(context)),
-      tables_(schema().node_types().size() + schema().edge_types().size()) {}
+    : context_(std::move(context)), tables_(virtual_table_position(schema()) + 1) {}
 
 TableReader& GraphView::table(TableId id) {
   if (const schema::NodeType* const node = schema().node_type(id)) {
@@ -64,7 +64,7 @@ Datum GraphView::element_id(Element element) {
 }
 
 std::int64_t GraphView::integer_id(Element element) {
-  if (schema().is_schemaless()) return columnar::integer_id(id(element).text());
+  if (table_of(element).type().is_schemaless) return columnar::integer_id(id(element).text());
   return columnar::integer_id(element_id_prefix(table_of(element)).append(id(element).text()));
 }
 
@@ -298,7 +298,9 @@ Result<Value> GraphView::element_value(Element element, bool has_element_ids) {
     add("@type", list.empty() ? Value() : std::move(list.front()));
     for (const bool is_source : {true, false}) {
       BRAID_ASSIGN(const Datum end, end_id(element, is_source));
-      add(is_source ? "@src" : "@dst", shown(is_source ? edge->from : edge->to, end));
+      std::size_t table = is_source ? edge->from : edge->to;
+      if (is_virtual(*this, element)) table = table_position(*end_of(element, is_source));
+      add(is_source ? "@src" : "@dst", shown(table, end));
     }
   } else {
     add("@labels", std::move(list));

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "query/runtime/graph/changed_rows.h"
+#include "query/runtime/graph/virtual_edges.h"
 #include "query/runtime/schemaless/lazy_view.h"
 
 namespace braid::runtime {
@@ -95,6 +96,7 @@ Result<Element> IntegerIds::resolve(Type type, const Datum& id) {
 }
 
 Status IntegerIds::check_unique(const Datum& element, bool in_own_table) {
+  if (is_virtual(graph_, element.bits())) return Unit{};
   const std::int64_t id = graph_.integer_id(element.bits());
   std::vector<Element> found;
   if (in_own_table) {

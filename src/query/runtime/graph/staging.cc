@@ -9,6 +9,7 @@
 #include "base/util/error_reason.h"
 #include "query/runtime/graph/derived_ids.h"
 #include "query/runtime/graph/property_values.h"
+#include "query/runtime/graph/virtual_edges.h"
 #include "query/runtime/planning.h"
 #include "storage/schema/schemaless.h"
 
@@ -28,6 +29,7 @@ class Stager {
 
   Result<table::BuiltChanges> run() {
     ReadContext& context = graph_.context();
+    BRAID_TRY(check_virtual_edges_unchanged(graph_));
     if (context.reads) context.reads->report(builder_, graph_.schema(), context.f32_as);
     if (context.reads) BRAID_TRY(context.reads->report_visibility(context.source, context.budget));
     builder_.watch([&context] { return context.budget.poll(); });

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "query/runtime/graph/virtual_edges.h"
 #include "query/runtime/planning.h"
 
 namespace braid::runtime {
@@ -48,6 +49,10 @@ TableReader::TableReader(std::size_t position, ReadContext& context)
     : context_(context), first_(first_element(position)), memory_(context.budget) {
   const schema::Schema& schema = context.source.image.schema();
   const std::size_t node_types = schema.node_types().size();
+  if (position == virtual_table_position(schema)) {
+    type_ = edge_type_ = &virtual_edge_type();
+    return;
+  }
   if (position < node_types) {
     type_ = &schema.node_types()[position];
   } else {

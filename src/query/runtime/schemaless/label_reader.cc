@@ -46,7 +46,10 @@ Result<Column> LabelReader::passes(const Column& elements) {
   std::vector<std::int64_t> bits(elements.size());
   for (std::size_t at = 0; at < bits.size(); ++at) {
     if (elements.is_null(at)) continue;
-    BRAID_ASSIGN(const bool has, passes(elements.bits()[at]));
+    const Element element = elements.bits()[at];
+    // A statement that only reads can have the drafts of virtual edges.
+    BRAID_ASSIGN(const bool has,
+                 graph_.changes().empty() ? passes(element) : passes_singly(element));
     bits[at] = has ? 1 : 0;
   }
   return Column(Type::boolean, std::move(bits), {elements.nulls().begin(), elements.nulls().end()});

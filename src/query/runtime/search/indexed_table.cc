@@ -7,6 +7,7 @@
 #include "base/value/document.h"
 #include "query/runtime/graph/changed_rows.h"
 #include "storage/schema/schemaless.h"
+#include "storage/search/field_values.h"
 
 namespace braid::runtime {
 
@@ -116,7 +117,18 @@ Result<std::unique_ptr<search::NearestRows>> IndexedTable::nearest(
     BRAID_ASSIGN(auto derived, own->derived(*rows_, *index.stored, *field, poller()));
     index.view = own = std::make_shared<const search::VectorView>(std::move(derived));
   }
-  return std::make_unique<search::NearestRows>(*rows_, *field, query, std::move(index));
+  if (!missing_) {
+    BRAID_ASSIGN(missing_, compute_missing_vectors(context_, table_, *field));
+  }
+  auto found = std::make_unique<search::NearestRows>(*rows_, *field, query, std::move(index));
+  search::VectorReader vectors(*rows_, *field);
+  for (auto& [row, vector] : *missing_) {
+    // The statement may have deleted the node, or given it a vector.
+    if (!rows_->is_live(row) || vector.size() != query.size()) continue;
+    BRAID_ASSIGN(const bool is_missing, vectors.lacks_only_vector(row));
+    if (is_missing && search::prepare_vector(field->metric, vector)) found->include(row, vector);
+  }
+  return found;
 }
 
 }  // namespace braid::runtime

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "query/runtime/context.h"
+#include "query/runtime/search/missing_vectors.h"
 #include "storage/search/segment_cache.h"
 
 namespace braid::runtime {
@@ -47,6 +48,7 @@ class IndexedTable {
   table::NumberedRows::Pointer rows_;
   /// With the statement's changes, by the length of the vectors.
   std::map<std::size_t, std::shared_ptr<const search::VectorView>> vector_views_;
+  std::optional<MissingVectors> missing_;
   std::size_t log_size_ = 0;
   /// The rows after the committed ones, and their numbers.
   std::vector<Element> created_;

@@ -8,6 +8,9 @@
 
 #include <fmt/format.h>
 
+#include "query/runtime/search/text_embedder.h"
+#include "storage/search/source_text.h"
+
 namespace braid::runtime {
 namespace {
 
@@ -182,7 +185,7 @@ Result<std::size_t> Searcher::first_length(const Target& target, const search::F
 
 Result<std::vector<float>> Searcher::embed(const Target& target, const search::Field& field,
                                            std::size_t dimensions, std::string_view text) {
-  if (!context_.request.embed) {
+  if (context_.request.embedder == nullptr) {
     return Error(ErrorCode::bad_request, "a vector search for a text needs an embedding endpoint")
         .with("remedy", "pass a vector, or set BRAID_EMBED_URL (OpenOptions::embedding)");
   }
@@ -191,13 +194,18 @@ Result<std::vector<float>> Searcher::embed(const Target& target, const search::F
     if (dimensions == 0) return std::vector<float>();
   }
   const schema::NodeType* const type = context_.graph.schema().node_type(target.table.type().id);
-  const schema::Embed* const declared =
+  const schema::Embed* declared =
       type == nullptr ? nullptr : type->embed_of(target.label, target.properties[0]);
+  // The nodes of this label may also have that of an index.
+  if (type != nullptr && declared == nullptr) {
+    declared = type->embed_of("", target.properties[0]);
+    if (declared != nullptr && declared->dimensions != dimensions) declared = nullptr;
+  }
   const std::string model = declared == nullptr ? "" : declared->model;
   std::vector<float>& vector = embedded_[{model, dimensions, std::string(text)}];
   if (vector.empty()) {
     BRAID_TRY(context_.budget.hold(text.size() + (dimensions * sizeof(float))));
-    BRAID_ASSIGN(vector, context_.request.embed(text, model, dimensions));
+    BRAID_ASSIGN(vector, context_.request.embedder->embed_query(text, model, dimensions));
   }
   return vector;
 }
@@ -208,6 +216,7 @@ Result<Searcher::VectorQuery> Searcher::vector_query(const Target& target,
   BRAID_ASSIGN(const auto field, open(search::Kind::vector, target, property));
   VectorQuery query{field.value_or(search::Field())};
   BRAID_ASSIGN(query.width, search_width_of(arguments[2]));
+  query.is_partial = arguments.size() > 3 && arguments[3].is_true();
   const Datum& given = arguments[0];
   if (!field || given.is_null()) return query;
   const schema::RecordType& type = target.table.type();
@@ -243,6 +252,10 @@ Result<std::unique_ptr<search::NearestRows>> Searcher::nearest(const Target& tar
   BRAID_ASSIGN(VectorQuery query, vector_query(target, arguments));
   const auto& rows = target.table.shared_rows();
   search::SegmentCache& segments = *context_.source.segments;
+  static const MissingVectors kNone;
+  BRAID_ASSIGN(const MissingVectors* const missing, query.vector.empty() || query.is_partial
+                                                        ? Result<const MissingVectors*>(&kNone)
+                                                        : missing_vectors(target, query.field));
   search::VectorIndex index;
   if (query.named && !query.vector.empty() && rows->base()->end() >= search::kGraphVectorsMin) {
     BRAID_ASSIGN(index, segments.vectors(rows, *query.named, poller()));
@@ -253,8 +266,36 @@ Result<std::unique_ptr<search::NearestRows>> Searcher::nearest(const Target& tar
   } else if (!query.vector.empty()) {
     BRAID_ASSIGN(index, segments.vectors(rows, query.field, poller()));
   }
-  return std::make_unique<search::NearestRows>(*rows, query.field, std::move(query.vector),
-                                               std::move(index), query.width);
+  auto found = std::make_unique<search::NearestRows>(*rows, query.field, std::move(query.vector),
+                                                     std::move(index), query.width);
+  for (const auto& [row, vector] : *missing) found->include(row, vector);
+  return found;
+}
+
+Result<const MissingVectors*> Searcher::missing_vectors(const Target& target,
+                                                        const search::Field& field) {
+  const std::pair key(target.table.type().id, field.identity + field.dimensions);
+  if (const auto known = missing_.find(key); known != missing_.end()) return &known->second;
+  BRAID_ASSIGN(MissingVectors computed, compute_missing_vectors(context_, target.table, field));
+  return &(missing_[key] = std::move(computed));
+}
+
+Result<std::span<const float>> Searcher::missing_vector(const Target& target,
+                                                        const search::Field& field,
+                                                        table::RowNumber row) {
+  const schema::NodeType* const type = context_.graph.schema().node_type(target.table.type().id);
+  if (type == nullptr) return std::span<const float>();
+  for (const schema::Embed& embed : type->embeds) {
+    // A search that meets no such text does not depend on how many there are elsewhere.
+    BRAID_ASSIGN(
+        const std::string_view text,
+        search::source_text(*target.table.shared_rows(), row, search::source_field(*type, embed)));
+    if (text.empty()) continue;
+    BRAID_ASSIGN(const MissingVectors* const missing, missing_vectors(target, field));
+    const auto found = missing->find(row);
+    if (found != missing->end()) return std::span<const float>(found->second);
+  }
+  return std::span<const float>();
 }
 
 Result<Searcher::Scorer> Searcher::distance_scorer(const Target& target,
@@ -267,7 +308,11 @@ Result<Searcher::Scorer> Searcher::distance_scorer(const Target& target,
   search::VectorReader vectors(*target.table.shared_rows(), std::move(all_lengths));
   return Scorer([this, target, distance, query = std::move(query),
                  vectors = std::move(vectors)](table::RowNumber row) mutable -> Result<Datum> {
-    BRAID_ASSIGN(const std::span<const float> vector, vectors.read(row));
+    BRAID_ASSIGN(std::span<const float> vector, vectors.read(row));
+    if (vector.size() != query.vector.size() && !query.is_partial) {
+      BRAID_ASSIGN(const auto computed, missing_vector(target, query.field, row));
+      if (!computed.empty()) vector = computed;
+    }
     if (vector.empty()) return Datum();
     if (vector.size() == query.vector.size())
       return Datum::real(double{distance(query.vector.data(), vector.data())});

@@ -14,6 +14,7 @@
 
 #include "query/runtime/context.h"
 #include "query/runtime/search/indexed_table.h"
+#include "query/runtime/search/missing_vectors.h"
 #include "storage/search/segment_cache.h"
 
 namespace braid::runtime {
@@ -62,6 +63,7 @@ class Searcher {
     std::optional<search::Field> named = std::nullopt;
     /// Zero: the default of each index.
     std::uint64_t width = 0;
+    bool is_partial = false;
   };
   /// Gives the value of an expression for a row of one table.
   using Scorer = std::function<Result<Datum>(table::RowNumber)>;
@@ -77,6 +79,11 @@ class Searcher {
   /// Empty if the length is neither declared nor known from a stored vector.
   Result<std::vector<float>> embed(const Target& target, const search::Field& field,
                                    std::size_t dimensions, std::string_view text);
+  /// compute_missing_vectors(), called once.
+  Result<const MissingVectors*> missing_vectors(const Target& target, const search::Field& field);
+  /// Empty unless the row has a text that waits for its vector.
+  Result<std::span<const float>> missing_vector(const Target& target, const search::Field& field,
+                                                table::RowNumber row);
   Result<Scorer> distance_scorer(const Target& target, const Datum::List& arguments);
   Result<Scorer> scorer(const Expression& expression, TableReader& table,
                         const Datum::List& arguments);
@@ -88,6 +95,8 @@ class Searcher {
   std::map<std::tuple<std::string, std::size_t, std::string>, std::vector<float>> embedded_;
   /// By table, Field::identity and Field::dimensions.
   std::map<std::tuple<TableId, std::uint64_t, std::size_t>, std::size_t> first_lengths_;
+  /// By table, and the sum of Field::identity and Field::dimensions.
+  std::map<std::pair<TableId, std::uint64_t>, MissingVectors> missing_;
   std::map<std::string, std::deque<IndexedTable>> indexes_;
 };
 

@@ -27,7 +27,8 @@ Status handle_local_session(server::Call& call) {
                        cluster::decode_file(member<Value::Object>(call.fields(), "policy")),
                        {},
                        call.text("schema"),
-                       call.text("tools")};
+                       call.text("tools"),
+                       call.served().row_rule_check};
   for (const auto& file : json::objects_in(call.fields(), "queries"))
     session.queries.push_back(cluster::decode_file(file));
   cluster::ServedGraph graph = call.served();
@@ -57,6 +58,11 @@ Result<std::string> LocalSession::answer(cluster::ServedGraph graph, const serve
     if (!graph.alias.empty()) aliases.push_back(graph.alias);
     graph.replaced_policy =
         std::exchange(graph.policy, braid::policy::Policy::for_graph(general, graph.name, aliases));
+    graph.row_rule_check = row_rule_check;
+    aliases.push_back(graph.name);
+    BRAID_TRY(braid::policy::check_graph_names(*general, aliases));
+    BRAID_TRY(braid::policy::check_identity_names(*general, {.actors = {{graph.tenant, actor}}}));
+    BRAID_TRY(row_rule_check->run(*graph.policy, graph.name, graph.graph));
   }
   if (!queries.empty()) {
     BRAID_ASSIGN(graph.queries, cluster::compile_queries(queries, schema));

@@ -22,6 +22,9 @@ struct LocalSession {
   std::string schema = {};
   /// One of kToolSets, or empty for the default.
   std::string tools = {};
+  /// For `policy`. It spares each message the rows that earlier ones have read.
+  std::shared_ptr<braid::policy::RowRuleCheck> row_rule_check =
+      std::make_shared<braid::policy::RowRuleCheck>();
 
   /// Empty if the message needs no answer.
   Result<std::string> answer(cluster::ServedGraph graph, const server::Routes& routes,

@@ -35,9 +35,9 @@ constexpr std::size_t kListBytesMax = std::size_t{128} << 20U;
 constexpr std::string_view kUnlistedFields[] = {"as",  "format",   "json_safe_integers",
                                                 "raw", "settings", "typed_values"};
 /// The short set also accepts these, but does not list them.
-constexpr std::string_view kTuningFields[] = {"profile",    "exact",      "safe_integers",
-                                              "max_rows",   "timeout_ms", "max_memory_bytes",
-                                              "exact_type", "endpoints",  "fence"};
+constexpr std::string_view kTuningFields[] = {
+    "profile",    "exact",     "safe_integers", "max_rows", "timeout_ms",   "max_memory_bytes",
+    "exact_type", "endpoints", "fence",         "partial",  "given_vectors"};
 /// The arguments of a write that travel as headers.
 constexpr std::pair<std::string_view, const char*> kHeaderArguments[] = {
     {"idempotency_key", "idempotency-key"},

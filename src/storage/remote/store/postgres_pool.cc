@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/warnings.h"
 #include "storage/remote/store/stores.h"
 
 namespace braid::store {
@@ -175,10 +176,10 @@ Result<PostgresPool::Connection> PostgresPool::open_session(std::uint32_t stall_
   BRAID_TRY(connection->run_script(
       fmt::format(kSessionSql, policy_.timeout_ms, policy_.timeout_ms * 6), stall_ms));
   if (connection->lacks_preferred_tls()) {
-    note_warning(fmt::format(
-        "{} does not offer TLS, so the connection is not encrypted; set sslmode=require to refuse "
-        "that, or sslmode=disable to accept it",
-        printable(url_)));
+    note_warning(base::note("no_tls", fmt::format("{} does not offer TLS, so the connection is not "
+                                                  "encrypted; set sslmode=require to refuse "
+                                                  "that, or sslmode=disable to accept it",
+                                                  printable(url_))));
   }
   has_connected_ = true;
   return connection;

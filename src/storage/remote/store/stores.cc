@@ -11,6 +11,7 @@
 #include "base/env/fork.h"
 #include "base/env/mutex.h"
 #include "base/util/assert.h"
+#include "base/util/warnings.h"
 #include "storage/remote/store/back_ends.h"
 #include "storage/remote/store/object_log.h"
 
@@ -22,7 +23,7 @@ constexpr std::size_t kVersionsPerSweep = 50;
 struct Warnings {
   env::Mutex mutex;
   /// Whether each has been taken.
-  std::map<std::string, bool> texts BRAID_GUARDED_BY(mutex);
+  std::map<Warning, bool> texts BRAID_GUARDED_BY(mutex);
 };
 
 /// Never destroyed: a graph may still send requests while the process exits.
@@ -117,10 +118,11 @@ Result<bool> remove_old_versions(ObjectStore& objects, std::string_view key_pref
   if (!objects.has_seen_versions()) return false;
   Result<bool> has_more = remove_page_of_versions(objects, key_prefix);
   if (!has_more && has_more.error().kind() != ErrorKind::kUnavailable) {
-    note_warning(
+    note_warning(base::note(
+        "lease_versions",
         "the bucket keeps a version of each lease renewal, and refuses to delete them; allow "
         "s3:ListBucketVersions and s3:DeleteObjectVersion, or add a lifecycle rule that expires "
-        "noncurrent versions below the graph's lease/, readers/, servers/ and probe/");
+        "noncurrent versions below the graph's lease/, readers/, servers/ and probe/"));
   }
   return has_more;
 }
@@ -134,16 +136,16 @@ void remove_backlog_of_versions(ObjectStore& objects, std::string_view key_prefi
   }
 }
 
-void note_warning(std::string text) {
+void note_warning(Warning text) {
   Warnings& warnings = process_warnings();
   const env::Lock lock(warnings.mutex);
   warnings.texts.emplace(std::move(text), false);
 }
 
-std::vector<std::string> take_warnings() {
+std::vector<Warning> take_warnings() {
   Warnings& warnings = process_warnings();
   const env::Lock lock(warnings.mutex);
-  std::vector<std::string> fresh;
+  std::vector<Warning> fresh;
   for (auto& [text, is_taken] : warnings.texts) {
     if (!std::exchange(is_taken, true)) fresh.push_back(text);
   }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/env/env.h"
+#include "braid/warning.h"
 #include "storage/remote/store/log_store.h"
 #include "storage/remote/store/object_store.h"
 
@@ -55,9 +56,9 @@ Result<bool> remove_old_versions(ObjectStore& objects, std::string_view key_pref
 void remove_backlog_of_versions(ObjectStore& objects, std::string_view key_prefix);
 
 /// Notes a condition that the operator should know of, once in a process.
-void note_warning(std::string text);
+void note_warning(Warning text);
 /// The warnings that were noted since the last call.
-std::vector<std::string> take_warnings();
+std::vector<Warning> take_warnings();
 
 /// The requests of this process by kind, such as `s3.put` and `postgresql.append`.
 std::map<std::string, std::uint64_t> request_counts();

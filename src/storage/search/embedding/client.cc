@@ -9,6 +9,7 @@
 
 #include "base/util/error_reason.h"
 #include "base/util/utf8.h"
+#include "storage/schema/vector_models.h"
 
 namespace braid::embedding {
 namespace {
@@ -68,7 +69,8 @@ std::pair<ErrorCode, const char*> code_and_remedy(Cause cause) {
       return {ErrorCode::unavailable, "retry later, or check that the texts fit the model"};
     case Cause::kRedirect:
       return {ErrorCode::bad_request, "redirects are not followed; configure the final URL"};
-    case Cause::kSize: return {ErrorCode::bad_request, "shorten the text, or give its vector"};
+    case Cause::kSize:
+      return {ErrorCode::bad_request, "shorten the text, or split it among several nodes"};
     case Cause::kInvalid: return {ErrorCode::bad_request, "check the model and the text"};
     case Cause::kSettings: break;
   }
@@ -93,18 +95,36 @@ Client::Client(const env::Env& env, EmbeddingOptions options)
     : clock_(env.clock),
       random_(env.random),
       options_(std::move(options)),
-      api_(api_of(options_.url)) {}
+      route_(route_of(options_.url)) {}
 
-Client::Reply Client::request(const Batch& batch, const Poll& poll) {
-  const Limits known = limits(batch.model);
-  Wishes wishes{.dimensions = {}, .whole_texts = known.accepts_truncation_field};
-  if (known.accepts_dimensions) wishes.dimensions = batch.dimensions;
+std::string Client::default_model() const {
+  if (!options_.model.empty()) return options_.model;
+  const Route configured = route_of(options_.url);
+  const std::string_view named = model_in(configured);
+  return std::string(named.empty() ? schema::kEndpointsModel : named);
+}
+
+Route Client::route() const {
+  const env::Lock lock(mutex_);
+  return route_;
+}
+
+void Client::use_route(Route route) {
+  const env::Lock lock(mutex_);
+  route_ = std::move(route);
+}
+
+Client::Reply Client::exchange(const Batch& batch, const Poll& poll) {
+  const Provider& provider = provider_of(route(), batch.model);
+  Wishes wishes = limits(batch.model).wishes;
   auto response = post(batch, wishes, poll);
   for (; response; response = post(batch, wishes, poll)) {
-    if (wishes.dimensions && rejects_dimensions(*response)) {
-      wishes.dimensions.reset();
+    if (wishes.size && rejects_dimensions(*response)) {
+      wishes.size = false;
     } else if (wishes.whole_texts && rejects_truncation_field(*response)) {
       wishes.whole_texts = false;
+    } else if (wishes.role && rejects_role_field(*response, provider.role_field)) {
+      wishes.role = false;
     } else {
       break;
     }
@@ -131,35 +151,43 @@ Client::Reply Client::request(const Batch& batch, const Poll& poll) {
 }
 
 Result<env::HttpResponse> Client::post(const Batch& batch, const Wishes& wishes, const Poll& poll) {
-  const Api api = api_.load();
-  auto response = post_as(api, batch, wishes, poll);
-  if ((api != Api::kOllama && api != Api::kTei) || !response || !is_wrong_path(response->status))
+  const Route own = route();
+  auto response = post_as(own, batch, wishes, poll);
+  if ((own.api != Api::kOllama && own.api != Api::kTei) || !response ||
+      !is_wrong_path(response->status))
     return response;
   // A URL that ends in /embed may also be the base of an OpenAI-compatible API.
-  auto second = post_as(Api::kOpenAi, batch, wishes, poll);
+  const Route compatible{Api::kOpenAi, options_.url};
+  auto second = post_as(compatible, batch, wishes, poll);
   if (second && is_wrong_path(second->status)) return response;
-  if (second && second->status == 200) api_.store(Api::kOpenAi);
+  if (second && second->status == 200) use_route(compatible);
   return second;
 }
 
-Result<env::HttpResponse> Client::post_as(Api api, const Batch& batch, const Wishes& wishes,
-                                          const Poll& poll) {
-  BRAID_ASSIGN(const Request encoded,
-               encode_request(api, options_.url, batch.texts, batch.model, wishes));
-  // Leaves room for a larger model, so that the error can report its size.
-  const std::size_t components =
-      batch.texts.size() * std::max<std::size_t>(batch.dimensions, 4'096);
-  env::HttpRequest sent{.method = "POST",
-                        .url = encoded.url,
-                        .headers = {{"Content-Type", "application/json"}},
-                        .body = encoded.body,
+env::HttpRequest Client::http_request(const Route& route, const Poll& poll) const {
+  env::HttpRequest sent{.url = route.url,
                         .timeout_ms = options_.timeout_ms,
-                        .response_bytes_max = kResponseBaseBytes + components * kComponentBytesMax,
+                        .response_bytes_max = kResponseBaseBytes,
                         .poll = poll};
   if (const std::string& key = options_.api_key; !key.empty()) {
-    sent.headers[api == Api::kGemini ? "x-goog-api-key" : "Authorization"] =
-        api == Api::kGemini ? key : "Bearer " + key;
+    sent.headers[route.api == Api::kGemini ? "x-goog-api-key" : "Authorization"] =
+        route.api == Api::kGemini ? key : "Bearer " + key;
   }
+  return sent;
+}
+
+Result<env::HttpResponse> Client::post_as(const Route& route, const Batch& batch,
+                                          const Wishes& wishes, const Poll& poll) {
+  BRAID_ASSIGN(
+      const Request encoded,
+      encode_request(route, {batch.texts, batch.model, batch.dimensions, batch.role}, wishes));
+  env::HttpRequest sent = http_request({route.api, encoded.url}, poll);
+  sent.method = "POST";
+  sent.headers["Content-Type"] = "application/json";
+  sent.body = encoded.body;
+  // Leaves room for a larger model, so that the error can report its size.
+  sent.response_bytes_max +=
+      batch.texts.size() * std::max<std::size_t>(batch.dimensions, 4'096) * kComponentBytesMax;
   std::uint32_t delay_ms = options_.retry_delay_ms;
   for (std::uint32_t retry = 0;; ++retry) {
     auto response = http_.send(sent);
@@ -205,7 +233,7 @@ Error Client::status_error(int status, const Diagnosis& diagnosis) const {
 }
 
 Error Client::explained(const Error& error) const {
-  const auto sent = encode_request(api_.load(), options_.url, {}, {}, {});
+  const auto sent = encode_request(route(), {}, {});
   const std::string_view url = sent ? sent->url : options_.url;
   Error named = error.prefixed("the embedding request failed")
                     .with("endpoint", redacted(url.substr(0, url.find('?'))))
@@ -241,8 +269,8 @@ Client::Limits Client::limits(const std::string& model) {
 void Client::note_accepted(const Batch& batch, const Wishes& wishes) {
   const env::Lock lock(mutex_);
   Limits& known = limits_locked(batch.model);
-  if (!wishes.dimensions) known.accepts_dimensions = false;
-  if (!wishes.whole_texts) known.accepts_truncation_field = false;
+  known.wishes = {known.wishes.size && wishes.size, known.wishes.role && wishes.role,
+                  known.wishes.whole_texts && wishes.whole_texts};
   if (batch.texts.size() < known.batch_texts) return;
   known.full_batches += 1;
   if (known.full_batches < kBatchesBeforeGrowth) return;

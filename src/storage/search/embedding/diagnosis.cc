@@ -126,6 +126,11 @@ bool rejects_truncation_field(const env::HttpResponse& response) {
          !mentions(body, {"token", "length", "too long", "exceed"});
 }
 
+bool rejects_role_field(const env::HttpResponse& response, std::string_view field) {
+  return !field.empty() && (response.status == 400 || response.status == 422) &&
+         mentions(response.body, {field});
+}
+
 std::string without_secret(std::string_view text, std::string_view secret) {
   const std::size_t length_min = std::clamp<std::size_t>(secret.size(), 1, 8);
   std::string out;

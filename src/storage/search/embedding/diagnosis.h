@@ -47,6 +47,9 @@ bool rejects_dimensions(const env::HttpResponse& response);
 /// Whether the endpoint does not know the field that turns truncation off.
 bool rejects_truncation_field(const env::HttpResponse& response);
 
+/// The same for the field that states the role of the texts.
+bool rejects_role_field(const env::HttpResponse& response, std::string_view field);
+
 /// Masks each part of `secret` that has at least eight characters, or the whole of a shorter one.
 std::string without_secret(std::string_view text, std::string_view secret);
 

@@ -21,48 +21,39 @@ namespace {
 using Json = simdjson::dom::element;
 
 constexpr std::string_view kGeminiModels = "models/";
-constexpr std::string_view kVoyageModels = "voyage-";
 
-/// Without the query and without final slashes.
-std::string_view before_query(std::string_view url) {
-  url = url.substr(0, url.find('?'));
-  return url.substr(0, url.find_last_not_of('/') + 1);
+/// Each begins with a comma.
+std::string optional_fields(const Provider& provider, const Inputs& inputs, const Wishes& wishes) {
+  std::string fields;
+  if (wishes.size) fields += fmt::format(R"(,"{}":{})", provider.size_field, inputs.dimensions);
+  if (wishes.role && !provider.role_field.empty()) {
+    fields += fmt::format(R"(,"{}":"{}")", provider.role_field,
+                          provider.roles[static_cast<std::size_t>(inputs.role)]);
+  }
+  if (wishes.whole_texts && !provider.whole_text_field.empty())
+    fields += fmt::format(",{}", provider.whole_text_field);
+  return fields;
 }
 
-std::string_view query_of(std::string_view url) {
-  return url.substr(std::min(url.find('?'), url.size()));
-}
-
-/// "http://embed" names a host and has no path.
-bool path_ends_with(std::string_view url, std::string_view end) {
-  url = before_query(url);
-  const std::size_t path = url.find('/', url.find("//") + 2);
-  return path != std::string_view::npos && url.substr(path).ends_with(end);
-}
-
-Result<Request> encode_gemini_request(std::string_view url, std::span<const std::string_view> texts,
-                                      std::string_view model, const Wishes& wishes) {
-  const std::string_view path = before_query(url);
-  const std::size_t name = path.rfind('/') + 1;
-  if (model.empty()) model = path.substr(name, path.rfind(':') - name);
+Result<Request> encode_gemini_request(const Route& route, const Inputs& inputs,
+                                      std::string_view fields) {
+  std::string_view model = inputs.model.empty() ? model_in(route) : inputs.model;
   if (model.starts_with(kGeminiModels)) model.remove_prefix(kGeminiModels.size());
   if (model.empty() || !base::is_alphanumeric_or("-_.", model)) {
     return Error(ErrorCode::bad_request, fmt::format("\"{}\" is not a Gemini model's name", model))
         .with("remedy", "name a model such as gemini-embedding-001");
   }
   std::string body = R"({"requests":[)";
-  for (std::size_t i = 0; i < texts.size(); ++i) {
+  for (std::size_t i = 0; i < inputs.texts.size(); ++i) {
     body += fmt::format(R"({}{{"model":"models/{}","content":{{"parts":[{{"text":)",
                         i > 0 ? "," : "", model);
-    columnar::append_json_string(body, texts[i]);
-    body += "}]}";
-    if (wishes.dimensions) body += fmt::format(R"(,"outputDimensionality":{})", *wishes.dimensions);
-    if (wishes.whole_texts) body += R"(,"embedContentConfig":{"autoTruncate":false})";
-    body += '}';
+    columnar::append_json_string(body, inputs.texts[i]);
+    body.append("}]}").append(fields).push_back('}');
   }
-  return Request{
-      fmt::format("{}{}:batchEmbedContents{}", path.substr(0, name), model, query_of(url)),
-      body + "]}"};
+  const std::string_view path = before_query(route.url);
+  return Request{fmt::format("{}{}:batchEmbedContents{}", path.substr(0, path.rfind('/') + 1),
+                             model, query_of(route.url)),
+                 body + "]}"};
 }
 
 Error invalid_response(std::string_view defect) {
@@ -130,36 +121,24 @@ bool has_index(Json item) {
 
 }  // namespace
 
-Api api_of(std::string_view url) {
-  if (path_ends_with(url, ":batchEmbedContents") || path_ends_with(url, ":embedContent"))
-    return Api::kGemini;
-  if (path_ends_with(url, "/api/embed")) return Api::kOllama;
-  return path_ends_with(url, "/embed") ? Api::kTei : Api::kOpenAi;
-}
-
-Result<Request> encode_request(Api api, std::string_view url,
-                               std::span<const std::string_view> texts, std::string_view model,
-                               const Wishes& wishes) {
-  if (api == Api::kGemini) return encode_gemini_request(url, texts, model, wishes);
-  std::string body = api == Api::kTei ? R"({"inputs":[)" : R"({"input":[)";
-  for (std::size_t i = 0; i < texts.size(); ++i) {
+Result<Request> encode_request(const Route& route, const Inputs& inputs, const Wishes& wishes) {
+  const std::string fields = optional_fields(provider_of(route, inputs.model), inputs, wishes);
+  if (route.api == Api::kGemini) return encode_gemini_request(route, inputs, fields);
+  std::string body = route.api == Api::kTei ? R"({"inputs":[)" : R"({"input":[)";
+  for (std::size_t i = 0; i < inputs.texts.size(); ++i) {
     if (i > 0) body += ',';
-    columnar::append_json_string(body, texts[i]);
+    columnar::append_json_string(body, inputs.texts[i]);
   }
   body += ']';
-  if (!model.empty() && api != Api::kTei) {
+  if (!inputs.model.empty() && route.api != Api::kTei) {
     body += R"(,"model":)";
-    columnar::append_json_string(body, model);
+    columnar::append_json_string(body, inputs.model);
   }
-  if (wishes.dimensions) body += fmt::format(R"(,"dimensions":{})", *wishes.dimensions);
-  // Otherwise these servers may embed only the beginning of a long text, and not say so.
-  if (wishes.whole_texts && api != Api::kOpenAi) body += R"(,"truncate":false)";
-  if (wishes.whole_texts && api == Api::kOpenAi && model.starts_with(kVoyageModels))
-    body += R"(,"truncation":false)";
-  const bool is_base = api == Api::kOpenAi && !path_ends_with(url, "/embeddings");
+  const std::string_view url = route.url;
+  const bool is_base = route.api == Api::kOpenAi && !path_ends_with(url, "/embeddings");
   return Request{
       fmt::format("{}{}{}", before_query(url), is_base ? "/embeddings" : "", query_of(url)),
-      body + '}'};
+      body + fields + '}'};
 }
 
 Result<Vectors> decode_response(std::string_view body, std::size_t count, std::size_t dimensions) {

@@ -4,8 +4,6 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -13,33 +11,34 @@
 
 #include "braid/result.h"
 #include "braid/value.h"
+#include "storage/search/embedding/providers.h"
 
 namespace braid::embedding {
 
 using Vectors = std::vector<Value::Vector>;
-
-/// kTei: Hugging Face's Text Embeddings Inference.
-enum class Api : std::uint8_t { kOpenAi, kOllama, kTei, kGemini };
-
-/// kOpenAi, unless the path of the URL is that of another API's own route.
-Api api_of(std::string_view url);
 
 struct Request {
   std::string url;
   std::string body;
 };
 
-/// What a request asks for besides the vectors. An endpoint may reject either field.
+/// Which of its provider's optional fields a request has. An endpoint may reject each.
 struct Wishes {
-  std::optional<std::size_t> dimensions;
-  /// That a text which is too long be refused, if the provider is known to have such a field.
+  bool size = true;
+  bool role = true;
   bool whole_texts = true;
 };
 
-/// An empty model is omitted. `bad_request` if the model must be in the URL and does not fit there.
-Result<Request> encode_request(Api api, std::string_view url,
-                               std::span<const std::string_view> texts, std::string_view model,
-                               const Wishes& wishes);
+struct Inputs {
+  std::span<const std::string_view> texts = {};
+  /// An empty one is omitted.
+  std::string_view model = {};
+  std::size_t dimensions = 0;
+  Role role = Role::kDocument;
+};
+
+/// `bad_request` if the model must be in the URL and does not fit there.
+Result<Request> encode_request(const Route& route, const Inputs& inputs, const Wishes& wishes);
 
 /// Reads the response of any of the APIs, and returns `count` finite vectors in the order of the
 /// texts. `type_error` if a vector has another size, and `unavailable` for any other defect, with

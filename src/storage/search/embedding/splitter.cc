@@ -8,6 +8,7 @@
 
 #include "base/util/error_reason.h"
 #include "base/util/utf8.h"
+#include "storage/schema/vector_models.h"
 #include "storage/search/embedding/client.h"
 
 namespace braid::embedding {
@@ -17,7 +18,9 @@ class Client::Splitter {
   Splitter(Client& client, const Job& job)
       : client_(client),
         job_(job),
-        model_(job.model.empty() ? client.options_.model : std::string(job.model)) {}
+        model_(job.model.empty() ? client.options_.model : std::string(job.model)) {
+    if (model_ == schema::kEndpointsModel) model_.clear();
+  }
 
   Status run() {
     std::vector<std::size_t> all(job_.texts.size());
@@ -56,7 +59,7 @@ class Client::Splitter {
 
   Status send(Items items, bool is_part) {
     const bool is_single = items.size() == 1;
-    Batch batch{{}, model_, job_.dimensions, is_single || !is_part};
+    Batch batch{{}, model_, job_.dimensions, is_single || !is_part, job_.role};
     for (const std::size_t item : items) batch.texts.push_back(job_.texts[item]);
     Reply reply = client_.request(batch, job_.poll);
     if (reply.vectors) {
@@ -94,7 +97,8 @@ class Client::Splitter {
 
   /// Fails if the endpoint refuses even a harmless text. Then no text is to blame.
   Status probe() {
-    BRAID_TRY(client_.request({{"test"}, model_, job_.dimensions, false}, job_.poll).vectors);
+    BRAID_TRY(
+        client_.request({{"test"}, model_, job_.dimensions, false, job_.role}, job_.poll).vectors);
     credible_refusals_ = kRefusalsPerSuccess;
     return Unit{};
   }
@@ -114,7 +118,7 @@ class Client::Splitter {
 
   Client& client_;
   const Job& job_;
-  const std::string model_;
+  std::string model_;
   std::size_t refusals_ = 0;
   /// How many more texts may be refused for their size before the endpoint is probed.
   std::size_t credible_refusals_ = 0;

@@ -13,6 +13,10 @@ std::uint64_t entry_bytes(std::string_view text, std::size_t dimensions) {
 
 }  // namespace
 
+std::string VectorTable::default_model() const {
+  return client_ == nullptr ? std::string() : client_->default_model();
+}
+
 void VectorTable::begin_pass() {
   misses_.clear();
   pass_bytes_ = 0;
@@ -21,7 +25,9 @@ void VectorTable::begin_pass() {
 
 Result<Value::Vector> VectorTable::look_up(std::string_view text, const Model& model,
                                            bool is_search) {
-  pass_bytes_ += 2 * entry_bytes(text, model.second);  // in this table and in the row
+  if (client_ == nullptr) return Value::Vector();
+  const std::size_t dimensions = std::get<std::size_t>(model);
+  pass_bytes_ += 2 * entry_bytes(text, dimensions);  // in this table and in the row
   if (pass_bytes_ > memory_bytes_max_) {
     return Error(ErrorCode::resource_limit, "the computed vectors exceed the memory limit")
         .with("resource", "memory")
@@ -32,24 +38,24 @@ Result<Value::Vector> VectorTable::look_up(std::string_view text, const Model& m
   if (const auto found = known.find(text); found != known.end()) return found->second;
   if (is_search || !has_search_miss_) misses_[model].emplace(text);
   has_search_miss_ = has_search_miss_ || is_search;
-  return Value::Vector(model.second, 1.0F);  // not zero, which has no cosine
+  return Value::Vector(dimensions, 1.0F);  // not zero, which has no cosine
 }
 
 Result<Value::Vector> VectorTable::vector_of(std::string_view text, std::string_view model,
                                              std::size_t dimensions) {
-  return look_up(text, Model(model, dimensions), false);
+  return look_up(text, Model(model, dimensions, Role::kDocument), false);
 }
 
 Result<Value::Vector> VectorTable::search_vector_of(std::string_view text, std::string_view model,
-                                                    std::size_t dimensions) {
+                                                    std::size_t dimensions, Role role) {
   if (text.empty())
     return Error(ErrorCode::bad_request, "the text of a vector search must not be empty");
-  return look_up(text, Model(model, dimensions), true);
+  return look_up(text, Model(model, dimensions, role), true);
 }
 
 bool VectorTable::knows(std::string_view text, std::string_view model,
                         std::size_t dimensions) const {
-  const auto known = vectors_.find(Model(model, dimensions));
+  const auto known = vectors_.find(Model(model, dimensions, Role::kDocument));
   return known != vectors_.end() && known->second.contains(text);
 }
 
@@ -61,10 +67,11 @@ Status VectorTable::fetch() {
     const auto deliver = [&](std::size_t index, Result<Value::Vector> vector) {
       has_refusal = has_refusal || !vector;
       vectors_[model].emplace(texts[index], std::move(vector));
-      stored_bytes_ += entry_bytes(texts[index], model.second);
+      stored_bytes_ += entry_bytes(texts[index], std::get<std::size_t>(model));
       if (on_answer_) on_answer_();
     };
-    BRAID_TRY(client_.embed({texts, model.first, model.second, after_refusal_, poll_, deliver}));
+    const auto& [name, dimensions, role] = model;
+    BRAID_TRY(client_->embed({texts, name, dimensions, role, after_refusal_, poll_, deliver}));
     if (has_refusal && after_refusal_ == AfterRefusal::kStop) break;
   }
   begin_pass();

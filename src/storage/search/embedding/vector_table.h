@@ -13,6 +13,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "storage/search/embedding/client.h"
@@ -22,10 +23,18 @@ namespace braid::embedding {
 
 class VectorTable final : public table::VectorSource {
  public:
-  /// The client must be alive whenever fetch() is called. A pass whose vectors and texts need more
-  /// than `memory_bytes_max` fails with `resource_limit`.
-  VectorTable(Client& client, Poll poll, std::uint64_t memory_bytes_max)
-      : client_(client), poll_(std::move(poll)), memory_bytes_max_(memory_bytes_max) {}
+  /// The client must be alive whenever fetch() is called. Without one, no vector is available.
+  /// A pass whose vectors and texts need more than `memory_bytes_max` fails with `resource_limit`.
+  VectorTable(Client* client, Poll poll, std::uint64_t memory_bytes_max, bool has_given = false)
+      : client_(client),
+        poll_(std::move(poll)),
+        memory_bytes_max_(memory_bytes_max),
+        has_given_(has_given) {}
+
+  /// Null without an endpoint.
+  const Client* client() const { return client_; }
+  std::string default_model() const override;
+  bool vouches_for_all() const override { return has_given_; }
 
   /// Forgets the misses of the previous pass.
   void begin_pass();
@@ -35,7 +44,7 @@ class VectorTable final : public table::VectorSource {
   /// For the text of a search. After a miss the search finds arbitrary rows, so vector_of() records
   /// no further miss in this pass. `bad_request` for an empty text.
   Result<Value::Vector> search_vector_of(std::string_view text, std::string_view model,
-                                         std::size_t dimensions);
+                                         std::size_t dimensions, Role role = Role::kQuery);
   bool has_misses() const { return !misses_.empty(); }
   /// If true, even an error of this pass may be due to a placeholder.
   bool has_search_miss() const { return has_search_miss_; }
@@ -54,14 +63,15 @@ class VectorTable final : public table::VectorSource {
   void trim(std::uint64_t bytes_max);
 
  private:
-  /// A name and a number of dimensions.
-  using Model = std::pair<std::string, std::size_t>;
+  /// A name, a number of dimensions, and the role of the texts.
+  using Model = std::tuple<std::string, std::size_t, Role>;
   Result<Value::Vector> look_up(std::string_view text, const Model& model, bool is_search);
 
-  Client& client_;
+  Client* client_;
   Poll poll_;
   std::function<void()> on_answer_;
   std::uint64_t memory_bytes_max_;
+  bool has_given_;
   AfterRefusal after_refusal_ = AfterRefusal::kStop;
   std::map<Model, std::map<std::string, Result<Value::Vector>, std::less<>>> vectors_;
   std::map<Model, std::set<std::string, std::less<>>> misses_;

@@ -107,7 +107,6 @@ class Handler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return kName; }
   commit::Domain durability_domain() const override { return commit::Domain::blob_store; }
-  std::uint32_t format() const override { return table::kBlobChunksFormat; }
 
   Status validate(const DomainRequest& request) const override {
     if (request.operation == "put") return check_put(request);

@@ -359,7 +359,6 @@ class Handler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return kDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::broker; }
-  std::uint32_t format() const override { return 4; }
 
   Status validate(const DomainRequest& request) const override {
     BRAID_TRY(check_signature(request));

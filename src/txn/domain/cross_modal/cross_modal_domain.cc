@@ -15,7 +15,6 @@ class CrossModalHandler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return kCrossModal; }
   commit::Domain durability_domain() const override { return commit::Domain::cross_modal; }
-  std::uint32_t format() const override { return 4; }
 
   Status validate(const DomainRequest& request) const override {
     if (request.operation != "commit") return unknown_operation(request);

@@ -16,7 +16,6 @@ class FenceHandler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return commit::kFenceDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
-  std::uint32_t format() const override { return 9; }
 
   Status validate(const DomainRequest& request) const override {
     if (request.operation != "clear") return unknown_operation(request);

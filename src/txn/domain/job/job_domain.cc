@@ -126,7 +126,6 @@ class JobHandler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return job::kDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::analytics_job; }
-  std::uint32_t format() const override { return 4; }
 
   Status validate(const DomainRequest& request) const override {
     const auto count = [](std::string_view argument) {

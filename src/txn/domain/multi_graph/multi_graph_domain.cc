@@ -55,7 +55,6 @@ class MultiGraphHandler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return commit::kMultiGraphDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::multi_graph; }
-  std::uint32_t format() const override { return 6; }
 
   Status validate(const DomainRequest& request) const override {
     if (request.operation == "probe") return domain::check_arguments(request, {});

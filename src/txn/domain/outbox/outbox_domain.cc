@@ -214,7 +214,6 @@ class OutboxHandler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return outbox::kDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
-  std::uint32_t format() const override { return 4; }
 
   Status validate(const DomainRequest& request) const override {
     using enum Parameter::Type;

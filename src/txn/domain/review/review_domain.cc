@@ -291,7 +291,6 @@ class ReviewHandler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return commit::kReviewDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
-  std::uint32_t format() const override { return 9; }
 
   // The engine appends `head`, `base` and `identity` later, because they do not
   // identify a retry.

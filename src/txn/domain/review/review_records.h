@@ -14,7 +14,6 @@
 
 namespace braid::domain {
 
-inline constexpr std::uint32_t kIndependentApprovalFormat = 11;
 inline constexpr std::string_view kRequestScope = "requests";
 inline constexpr std::string_view kLastRequestKey = "last";
 /// For commit::next_id().

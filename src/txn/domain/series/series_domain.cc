@@ -242,7 +242,6 @@ class Handler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return kDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::time_series; }
-  std::uint32_t format() const override { return 4; }
 
   Status validate(const DomainRequest& request) const override {
     if (request.operation == "append") return check_append(request);

@@ -21,7 +21,6 @@ class SqlHandler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return kSqlDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::sql_catalog; }
-  std::uint32_t format() const override { return 5; }
 
   // A request that passes has no change, so only a resolved request gets through decide().
   Status validate(const DomainRequest& request) const override {

@@ -349,7 +349,6 @@ class WorkHandler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return kDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
-  std::uint32_t format() const override { return 4; }
 
   Status validate(const DomainRequest& request) const override {
     return validate_operation(request);

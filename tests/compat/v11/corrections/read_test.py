@@ -23,7 +23,7 @@ class Stored(kv_test.StoredGraph):
         self.assertEqual(self.column("n", "query", "g", "-e", "MATCH (t:Topic) RETURN t.n AS n"),
                          [1])
         self.assertEqual(self.column("seen", "query", "g", "-e", BOB), [[1, 1, 1]])
-        self.assert_format(12)
+        self.assert_format()
         self.assert_verifies()
 
     def test_the_branches_merge(self):

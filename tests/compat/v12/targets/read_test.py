@@ -35,7 +35,7 @@ class Stored(kv_test.StoredGraph):
 
     def test_after_the_next_opening(self):
         self.assertEqual(self.open_request("stool")["request"], 9)
-        self.assert_format(9)
+        self.assert_format()
         self.assert_deletion_ends("desk", 8)
         self.assert_deletion_ends("stool", 7, 9)
 

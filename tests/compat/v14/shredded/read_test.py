@@ -64,7 +64,7 @@ class Checks:
         for row in self.rows:
             if "labels" in row and row["data"]["k"] % 100 == 3:
                 row["data"]["word"] = "bread"
-        self.assert_format(14)
+        self.assert_format()
         self.assertEqual(self.count_files(".arrow", SHREDDED), self.shredded + 1)
         self.assert_holds_the_rows()
         self.write("optimize", "g")

@@ -17,7 +17,7 @@ class Stored(kv_test.StoredGraph):
         self.assert_format(9)
         first = json.loads(self.braid("request", "show", "g", "1", "--json"))["commit"]
         self.write("branch", "join", "g", "agent", "--edges", "--as", "ada")
-        self.assert_format(12)
+        self.assert_format()
         self.write("branch", "merge", "g", "agent")
         self.write("mutate", "g", "--branch", "agent", "-e", "MERGE (p {name: 'Ann'}) SET p.n = 2")
         self.write("branch", "merge", "g", "agent")

@@ -11,6 +11,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/line_ends.h"
+#include "base/util/warnings.h"
 #include "formats/input/row_elements.h"
 #include "formats/input/tabular/csv/edge_attributes.h"
 #include "formats/input/tabular/csv/edge_list.h"
@@ -495,7 +496,7 @@ class CsvSource final : public TableSource {
     Splitter splitter(text, file_.layout.dialect);
     std::vector<Cell> cells;
     for (SplitRow row; splitter.next(row, cells);) {
-      const auto warn = [&](const char* kind, const std::string& message) {
+      const auto warn = [&](base::WarningCode kind, const std::string& message) {
         warnings_.add({kind, message + "; " + kQuotesRemedy, file_.name, line_ + row.lines});
       };
       if (row.has_backslash_escapes)

@@ -10,6 +10,7 @@
 #include "base/util/ascii.h"
 #include "base/util/quoting.h"
 #include "base/util/utf8.h"
+#include "base/util/warnings.h"
 #include "formats/input/tabular/csv/edge_list.h"
 #include "formats/input/tabular/csv/first_row.h"
 #include "formats/input/tabular/csv/planned_layout.h"
@@ -184,7 +185,7 @@ class LayoutDetector {
   }
 
  private:
-  void warn(const char* kind, const SampledRow& row, std::string message) {
+  void warn(base::WarningCode kind, const SampledRow& row, std::string message) {
     warnings_.add({kind, std::move(message), input_.name, sample_.first_line + row.lines});
   }
   Error error_at(const SampledRow& row, ErrorCode code, std::string message) const {

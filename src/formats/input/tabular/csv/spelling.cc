@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/util/ascii.h"
+#include "base/util/warnings.h"
 #include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
@@ -98,7 +99,7 @@ struct Question {
   std::size_t SpellingVotes::* first;
   std::size_t SpellingVotes::* second;
   bool SpellingVotes::* is_open;
-  const char* kind;
+  base::WarningCode kind;
   const char* message;
   const char* doubt;
 };

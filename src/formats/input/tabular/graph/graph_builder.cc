@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/util/warnings.h"
 #include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "formats/input/row_elements.h"
@@ -96,9 +97,9 @@ void GraphBuilder::reject(Element& element, std::string message, std::string rem
     element.fault = error(element.place, std::move(message), std::move(remedy), code);
 }
 
-void GraphBuilder::warn(std::string kind, base::MarkedText message, std::uint64_t line,
+void GraphBuilder::warn(base::WarningCode kind, base::MarkedText message, std::uint64_t line,
                         std::string column) {
-  warnings_.add({std::move(kind), std::move(message), input_.name, line, std::move(column)});
+  warnings_.add({kind, std::move(message), input_.name, line, std::move(column)});
 }
 
 void GraphBuilder::leave_out(std::string_view what, std::uint64_t line) {

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/warnings.h"
 #include "formats/input/tabular/graph/element_table.h"
 #include "formats/input/tabular/open_input.h"
 
@@ -96,7 +97,7 @@ class GraphBuilder {
   /// Makes the element a bad row. The first cause is kept.
   void reject(Element& element, std::string message, std::string remedy,
               ErrorCode code = ErrorCode::parse_error) const;
-  void warn(std::string kind, base::MarkedText message, std::uint64_t line = 0,
+  void warn(base::WarningCode kind, base::MarkedText message, std::uint64_t line = 0,
             std::string column = {});
   /// One warning lists all that is left out.
   void leave_out(std::string_view what, std::uint64_t line);

@@ -168,12 +168,16 @@ class NodeLinkReader {
     bool is_empty = true;
     bool is_found = false;
     for (const Place array : outline.edges) {
-      if (!is_found) {
-        BRAID_ASSIGN(is_found, find_endpoints(array, is_empty));
-        if (is_found) arrays_[1] = array;
-        if (is_found || is_empty) continue;
+      const auto endpoints = endpoints_;
+      BRAID_ASSIGN(const bool has_edges, find_endpoints(array, is_empty));
+      if (is_found && has_edges) {
+        return out_.error(array, "the graph has two arrays of edges",
+                          "join them into one array, or remove one of them");
       }
-      out_.leave_out("another array of links or edges", array.line);
+      if (is_found) endpoints_ = endpoints;
+      if (has_edges) arrays_[1] = array;
+      if (!has_edges && !is_empty) out_.leave_out("an array of links without ends", array.line);
+      is_found = is_found || has_edges;
     }
     return is_found || is_empty;
   }

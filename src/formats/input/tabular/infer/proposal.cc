@@ -153,7 +153,7 @@ class ProposalWriter {
     for (load::Warning& warning : column.profile.warnings()) {
       warning.file = column.file;
       warning.column = column.field.column;
-      (is_one_of(warning.kind, {"mixed_values", "doubtful_number", "date_serial"})
+      (is_one_of(warning.kind.row().code, {"mixed_values", "doubtful_number", "date_serial"})
            ? survey_.warnings
            : survey_.input_warnings)
           .push_back(std::move(warning));

@@ -12,6 +12,7 @@
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_ids.h"
 #include "formats/input/tabular/row_mapper.h"
@@ -384,7 +385,7 @@ class InputSurveyor {
       column->is_tracked = has_ids ? field.key == "id" || index == header_.id : may_identify;
     } else if (std::count(target_->columns.begin(), target_->columns.end(), column) > 0) {
       return column_error(ErrorCode::type_error, "two columns have the same name", field.column,
-                          "use <skip_column> or <rename> with the number of one of them"_refs);
+                          repeated_column_hint(index, field.name));
     }
     column->profile.declare(field, (*columns_)[index]);
     column->spellings[index_] = spelling_of(index);

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "base/env/env.h"
+#include "base/util/warnings.h"
 #include "formats/input/decompress.h"
 #include "formats/input/row_elements.h"
 #include "formats/input/tabular/json/json_source.h"
@@ -142,12 +143,12 @@ bool TypeSurvey::is_called(std::string_view text) const {
   return is_same_type_name(source_name, text) || is_same_type_name(short_name, text);
 }
 
-void Survey::warn(std::string kind, std::string message, const std::string& file,
+void Survey::warn(base::WarningCode kind, std::string message, const std::string& file,
                   const std::string& column) {
   const bool is_known = std::ranges::any_of(warnings, [&](const load::Warning& known) {
     return known.message == message && known.file == file && known.column == column;
   });
-  if (!is_known) warnings.push_back({std::move(kind), std::move(message), file, 0, column});
+  if (!is_known) warnings.push_back({kind, std::move(message), file, 0, column});
 }
 
 InputOptions& Survey::revise(std::size_t table) {

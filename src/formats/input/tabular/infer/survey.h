@@ -230,7 +230,7 @@ struct Survey {
 
   /// Requires: the type has a table.
   const TableSurvey& table_of(const TypeSurvey& type) const { return tables[*type.tables.begin()]; }
-  void warn(std::string kind, std::string message, const std::string& file,
+  void warn(base::WarningCode kind, std::string message, const std::string& file,
             const std::string& column = {});
   /// Returns the options for the table's next reading. The change must not be called for again.
   InputOptions& revise(std::size_t table);

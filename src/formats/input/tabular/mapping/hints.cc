@@ -29,6 +29,15 @@ std::string rename_hint(std::string_view column, std::string_view target) {
   return fmt::format("<rename '{}'>"_refs, pair_in_option(column, base::hint_name(target)));
 }
 
+std::string repeated_column_hint(std::size_t index, std::string_view name) {
+  constexpr std::size_t kNameBytesMax = 40;
+  const std::string number = std::to_string(index + 1);
+  const std::string target =
+      fmt::format("{}_{}", name.size() > kNameBytesMax ? "column" : name, number);
+  return fmt::format("pass {} to load column {} too, or <skip_column {}>"_refs,
+                     rename_hint(number, target), number, number);
+}
+
 std::string retype_hint(std::string_view column, std::string_view property, std::string_view type) {
   // In a header, a backslash directly before the colon makes the type a part of the name.
   const std::string name = base::hint_name(property);

@@ -14,6 +14,8 @@ namespace braid::tabular {
 std::string rename_hint(std::string_view column, std::string_view target);
 /// Loads the column into `property`, with a type of a header such as "double[]".
 std::string retype_hint(std::string_view column, std::string_view property, std::string_view type);
+/// The remedy for the column at `index` if an earlier one has the same name.
+std::string repeated_column_hint(std::size_t index, std::string_view name);
 std::string reference_hint(std::string_view column, std::string_view type);
 std::string columns_hint(std::span<const std::string> names);
 

@@ -16,6 +16,7 @@
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/schemaless_rows.h"
@@ -325,7 +326,7 @@ class SchemalessMapper final : public InputMapper {
       for (const bool is_edge : {false, true}) {
         if (!field.holds_property(is_edge) || seen.emplace(field.name, is_edge).second) continue;
         return column_error(ErrorCode::type_error, "two columns have the same name", field.column,
-                            "use <skip_column> or <rename> with the number of one of them"_refs);
+                            repeated_column_hint(i, field.name));
       }
       table.properties.push_back(i);
       if (!field.declared.empty()) table.types[i] = type_declared_by(field);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/util/warnings.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/header.h"
 #include "formats/input/tabular/mapping/names.h"
@@ -165,7 +166,8 @@ class DataRows {
     std::uint32_t last_row = 0;
   };
 
-  void warn(const char* kind, std::uint32_t row, const std::string& column, std::string message) {
+  void warn(base::WarningCode kind, std::uint32_t row, const std::string& column,
+            std::string message) {
     in_.warnings.add({kind, std::move(message), in_.source_name, row, column});
   }
 

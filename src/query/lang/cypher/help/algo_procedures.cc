@@ -19,7 +19,7 @@ constexpr HelpEntry kAlgoProcedureEntries[] = {
        "`tolerance`, `maxIterations` and `sources`."}}},
     {"algo.degree",
      "Returns the number, or the total weight, of each node's relationships. It counts the "
-     "outgoing ones unless `direction` is given.",
+     "outgoing and the undirected ones unless `direction` is given.",
      {kAlgoWeightedNote}},
     {"algo.betweenness",
      "Scores each node by the shortest paths between other nodes that pass through it.",
@@ -33,7 +33,7 @@ constexpr HelpEntry kAlgoProcedureEntries[] = {
     {"algo.scc",
      "Numbers the strongly connected components, in which directed paths lead from every node to "
      "every other, and returns that of each node.",
-     {kAlgoPlainNote}},
+     {{"options", "The keys are `labels`, `types` and `direction`."}}},
     {"algo.louvain",
      "Assigns each node to a community by the Louvain method, which raises the modularity. It "
      "ignores the direction of relationships.",

@@ -128,7 +128,8 @@ constexpr HelpEntry kCoreProcedureEntries[] = {
      {kSearchLabelNote,
       {"property", "A string literal."},
       kSearchQueryNote,
-      {"options", "A map literal. The keys are `limit`, `among`, `distance` and `width`."}}},
+      {"options",
+       "A map literal. The keys are `limit`, `among`, `distance`, `width` and `partial`."}}},
     {"search.hybrid(label :: STRING, textProperty :: STRING | LIST<STRING>, text :: STRING, "
      "vectorProperty :: STRING, query :: STRING | LIST<ANY>, options = {} :: MAP) :: (node :: "
      "NODE, score :: FLOAT)",
@@ -139,7 +140,8 @@ constexpr HelpEntry kCoreProcedureEntries[] = {
       {"vectorProperty", "A string literal."},
       kSearchQueryNote,
       {"options",
-       "A map literal. The keys are `limit`, `among`, `mode`, `edits`, `distance`, `width`, `k` "
+       "A map literal. The keys are `limit`, `among`, `mode`, `edits`, `distance`, `width`, "
+       "`partial`, `k` "
        "and `candidates`."}}},
     {"series.range",
      "Returns the points of a time series in the order of their times.",

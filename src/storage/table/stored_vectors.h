@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the computed vectors of a snapshot by their texts. A load that replaces rows reuses them
 // also for rows that have no key, or have another one now.
-// Layer: write.
 // Threads: one.
 #pragma once
 
@@ -16,13 +15,13 @@
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/image.h"
 
-namespace braid::write {
+namespace braid::table {
 
-class StoredVectors final : public table::VectorSource {
+class StoredVectors final : public VectorSource {
  public:
   /// The first lookup scans the tables that have computed vectors. Texts whose entries do not fit
   /// in `memory_bytes` are not found.
-  StoredVectors(table::Image image, std::uint64_t memory_bytes, std::function<Status()> poll)
+  StoredVectors(Image image, std::uint64_t memory_bytes, std::function<Status()> poll)
       : image_(std::move(image)), bytes_left_(memory_bytes), poll_(std::move(poll)) {}
 
   Result<Value::Vector> vector_of(std::string_view text, std::string_view model,
@@ -35,9 +34,9 @@ class StoredVectors final : public table::VectorSource {
     std::string id;
   };
 
-  Status add_row(const schema::NodeType& type, const table::RowImage& row);
+  Status add_row(const schema::NodeType& type, const RowImage& row);
 
-  table::Image image_;
+  Image image_;
   std::uint64_t bytes_left_;
   std::function<Status()> poll_;
   bool is_scanned_ = false;
@@ -45,4 +44,4 @@ class StoredVectors final : public table::VectorSource {
   std::unordered_map<std::uint64_t, Place> places_;
 };
 
-}  // namespace braid::write
+}  // namespace braid::table
