@@ -5,7 +5,7 @@
 
 braid::Warning run() {
 #ifdef BRAID_MISTAKE
-  return braid::base::note("unused_option", "there is no such column");
+  return braid::base::note("extra_labels", "there is no such column");
 #else
   return braid::base::note("title_rows", "a title was skipped");
 #endif

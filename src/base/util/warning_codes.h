@@ -93,6 +93,8 @@ inline constexpr Row kRows[] = {
     {"time_unit", kNote, "time_unit", "Numbers look like dates, or are the Julian days of SQLite."},
     {"undeclared_attribute", kNote, "", "An attribute without a declaration was read as text."},
     // The nodes and edges of a load.
+    {"absent_reference", kNote, "skip_column",
+     "A table lacks a foreign key of its plan, and has no column that could be it."},
     {"bipartite_matrix", kNote, "", "The rows and columns of a matrix became separate nodes."},
     {"created_nodes", kNote, "from_type", "Nodes were made from the endpoints of edges."},
     {"dangling", kNote, "", "A foreign key names no node, so it stays a property without an edge."},
@@ -110,7 +112,8 @@ inline constexpr Row kRows[] = {
     {"label_property", kNote, "schemaless", "The further labels of a node became a property."},
     {"left_out", kException, "", "Parts of a graph file that are no nodes or edges were left out."},
     {"matrix", kNote, "", "A table of nodes looks like an adjacency matrix."},
-    {"missing_column", kDoubt, "rename", "A table lacks a key or an endpoint of its plan."},
+    {"missing_column", kDoubt, "rename",
+     "A table lacks a key of its plan, which may have been renamed."},
     {"missing_nodes", kNote, "", "Nodes that a graph file does not declare were added."},
     {"nested_graphs", kNote, "", "Nested nodes were loaded with the id of their parent."},
     {"no_endpoints", kNote, "from_column", "Rows that may be edges became nodes."},

@@ -190,8 +190,7 @@ TEST(JsonlReader, DatesAndTimesAreTextsOrIntegers) {
   EXPECT_EQ(read_thing("date", "\"+010000-01-01\""), Value(Date{2'932'897}));
   EXPECT_EQ(read_thing("time", "\"1969-12-31T23:59:59.999Z\""), Value(DateTime{-1}));
   EXPECT_EQ(read_thing("time", "\"1970-01-01T01:00:00.5000+01:00\""), Value(DateTime{500}));
-  EXPECT_EQ(read_thing("time", "-9223372036854775808"),
-            Value(DateTime{std::numeric_limits<std::int64_t>::min()}));
+  EXPECT_EQ(read_thing("time", "1709640000000"), Value(DateTime{1'709'640'000'000}));
 }
 
 TEST(JsonlReader, BlobsAreTheirBytes) {

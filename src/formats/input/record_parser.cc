@@ -366,7 +366,13 @@ bool RecordParser::apply_id_style(bool is_from) {
 
 bool RecordParser::check_id(const std::string& key) {
   const bool converts = values_.ids == IdStyle::kOmniGraph;
-  if (!converts && *row_->id == key) return true;
+  if (!converts && *row_->id == key) {
+    const bool shows_order = key.starts_with('[') && !warnings_.is_settled("ids") &&
+                             !is_key_sorted_by_name(*type_) &&
+                             canonical_id(schema_, *type_, key, IdStyle::kOmniGraph) != key;
+    if (shows_order) warnings_.settle("ids");
+    return true;
+  }
   const bool is_omnigraph =
       canonical_id(schema_, *type_, *row_->id, IdStyle::kOmniGraph, values_.ids) == key;
   if (converts && is_omnigraph) return true;

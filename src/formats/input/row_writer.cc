@@ -4,6 +4,7 @@
 #include "base/util/assert.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
+#include "formats/input/omnigraph_id.h"
 #include "storage/schema/schemaless.h"
 
 namespace braid::load {
@@ -24,7 +25,7 @@ void append_schemaless_data(std::string& out, std::string_view id, const Value& 
 
 /// `,"data":{…}` and the end of the record.
 void append_data(std::string& out, const schema::RecordType& type, std::string_view id,
-                 std::span<const Value> values) {
+                 std::span<const Value> values, bool needs_id = false) {
   BRAID_ASSERT(values.size() == type.properties.size());
   if (type.is_schemaless)
     return append_schemaless_data(out, id, values[schema::kPropertiesProperty]);
@@ -35,7 +36,7 @@ void append_data(std::string& out, const schema::RecordType& type, std::string_v
     columnar::append_json_string(out, name);
     out += ':';
   };
-  if (!type.is_keyed()) {
+  if (needs_id || !type.is_keyed()) {
     BRAID_ASSERT(!id.empty());
     member(type.property_index("id") ? "@id" : "id");
     columnar::append_json_string(out, id);
@@ -67,7 +68,8 @@ void append_node(std::string& out, const schema::NodeType& type, std::string_vie
     out += ",\"stamp\":";
     columnar::append_json_string(out, stamp);
   }
-  append_data(out, type, id, values);
+  // The id shows a load in which order the endpoints of edges have the members of this key.
+  append_data(out, type, id, values, !is_key_sorted_by_name(type));
 }
 
 void append_edge(std::string& out, const schema::EdgeType& type, std::string_view id,

@@ -162,7 +162,7 @@ class SchemalessRecord {
   Fault check_fields(const JsonToken& record) {
     for (std::size_t field = kLabels; field < kFields.size(); ++field) {
       const std::optional<JsonToken>& given = seen_[field];
-      const bool is_misplaced = given && (field >= kEdge) != row_.is_edge;
+      const bool is_misplaced = given && (field >= kEdge && field != kStamp) != row_.is_edge;
       const bool is_missing = !given && row_.is_edge && (field == kFrom || field == kTo);
       if (!is_misplaced && !is_missing) continue;
       field_ = kFields[field];

@@ -262,10 +262,7 @@ Result<std::vector<RowBlock>> TextReader::next_of_window() {
       block.first.line += place_.line - 1;
       out.push_back(std::move(block));
     }
-    for (Warning warning : read[i].warnings.all()) {
-      warning.line += place_.line - 1;
-      warnings_.add(std::move(warning));
-    }
+    warnings_.merge(read[i].warnings, place_.line - 1);
     place_ = {place_.line + read[i].lines, bytes[i + 1]};
   }
   return out;
@@ -297,7 +294,7 @@ Result<std::vector<RowBlock>> TextReader::next_of_rest() {
   BRAID_ASSIGN(auto blocks,
                read_blocks(*rest_, text_, limit_, kRestBytes, text_.bad_record != nullptr));
   limit_.before += row_count(blocks);
-  for (const Warning& warning : rest_->warnings().all()) warnings_.add(warning);
+  warnings_.merge(rest_->warnings());
   return blocks;
 }
 

@@ -36,14 +36,29 @@ class Warnings {
   }
   /// Returns false if the column already has a warning of this kind.
   bool add(Warning warning) {
-    if (has(warning.kind, warning.column)) return false;
+    if (is_settled(warning.kind) || has(warning.kind, warning.column)) return false;
     all_.push_back(std::move(warning));
     return true;
+  }
+  /// Records that the input itself answers this doubt, so that it is not raised.
+  void settle(base::WarningCode kind) {
+    if (!is_settled(kind)) settled_.push_back(kind);
+    std::erase_if(all_, [kind](const Warning& warning) { return warning.kind == kind; });
+  }
+  bool is_settled(base::WarningCode kind) const { return std::ranges::count(settled_, kind) > 0; }
+  /// Adds those of a later part of the input, which `lines` lines precede.
+  void merge(const Warnings& other, std::uint64_t lines = 0) {
+    for (const base::WarningCode kind : other.settled_) settle(kind);
+    for (Warning warning : other.all_) {
+      warning.line += lines;
+      add(std::move(warning));
+    }
   }
   const std::vector<Warning>& all() const { return all_; }
 
  private:
   std::vector<Warning> all_;
+  std::vector<base::WarningCode> settled_;
 };
 
 /// Fails if the warning is a doubt (base/util/warning_codes.h).

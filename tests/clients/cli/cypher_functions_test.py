@@ -146,7 +146,7 @@ class Warnings(GraphCase):
             for key, is_refused in ("'1'", True), ("1", False):
                 done = self.start(f"{command} --lang cypher -e", f"MATCH (p:P {{k: {key}}}) {text}")
                 self.assertEqual(done.returncode != 0, is_refused, done.stderr)
-                self.assertEqual(b"line 1, column 16" in done.stderr, is_refused, done.stderr)
+                self.assertEqual(b"-e:1:16" in done.stderr, is_refused, done.stderr)
 
 
 if __name__ == "__main__":

@@ -114,7 +114,7 @@ class GraphCase(unittest.TestCase):
 
     def make_graph(self, schema, rows, branches):
         self.braid("init --schema -", data=schema)
-        commit = self.load(rows) if rows else None
+        commit = self.load(rows, options="--ids braid --given-vectors") if rows else None
         for branch in branches:
             self.braid(f"branch create {branch}")
         return commit
@@ -162,8 +162,8 @@ class GraphCase(unittest.TestCase):
             time.sleep(0.05)
         return result
 
-    def load(self, rows, branch="main", mode="append"):
-        return self.json(f"load --data - --branch {branch} --mode {mode} --yes",
+    def load(self, rows, branch="main", mode="append", options=""):
+        return self.json(f"load --data - --branch {branch} --mode {mode} --yes {options}",
                          data="".join(json.dumps(row) + "\n" for row in rows))["commit"]
 
     def put(self, branch, *rows):

@@ -59,11 +59,11 @@ class Hints(GraphCase):
             with self.subTest(name):
                 self.write_table(["id", name])
                 with open(self.folder / "t.csv", "a", encoding="utf-8") as file:
-                    file.write("a,1.10\nb,1.1\n")
+                    file.write("a,1 500\nb,2 500\n")
                 self.create_schemaless()
                 self.paste(load, self.hint(load + " --dry-run", "--rename"))
                 self.assertEqual(self.stored(),
-                                 [{"id": "a", name: 1.1}, {"id": "b", name: 1.1}])
+                                 [{"id": "a", name: 1500}, {"id": "b", name: 2500}])
 
     def test_a_repeated_column_gets_a_name_of_its_own(self):
         (self.folder / "t.csv").write_text("id,n,n\na,1,2\n")

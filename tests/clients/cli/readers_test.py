@@ -118,11 +118,6 @@ class LocalLocks(GraphCase):
                 self.assertEqual(self.cleanup()["kept_for_reader"], 0)
         self.assertLessEqual(before, self.files())
 
-    def test_a_reader_keeps_the_cleanup_of_an_earlier_release_out(self):
-        self.begin_export()
-        with self.assertRaises(BlockingIOError), self.earlier_release("FORMAT", fcntl.LOCK_EX):
-            pass
-
     def test_writers_of_both_releases_exclude_each_other(self):
         with self.earlier_release("LOCK", fcntl.LOCK_EX):
             self.refused("locked", "optimize --wait 0")

@@ -134,7 +134,8 @@ class Comparison:
             return [f"error {own.error}, not {first.error}: {own.message:.400}"] * (
                 first.error != own.error)
         # The remedy after a semicolon spells a field as its interface does.
-        warnings = ([text.partition(";")[0] for text in each.warnings if text not in first.notes]
+        warnings = ([text.partition(";")[0] for text in each.warnings
+                     if text.partition(" [note: ")[0] not in first.notes]
                     for each in (first, own))
         return [*self.differences(first.records, own.records, "records", own.is_partial, ignored),
                 *self.differences(*warnings, "warnings", False, ())]

@@ -12,8 +12,8 @@ ALL = []
 HELLO = hashlib.sha256(b"hello").hexdigest()
 NOTES = "node Note { name: String @key  text: String?  v: Vector(4)? %s }\n"
 # Its first part has a warning.
-BIRTHDAY = ("MATCH (p:Person) WHERE p.age = 'old' OR p.name = 'Ann' SET p.age = p.age + 1 "
-            "RETURN p.name AS name, p.age AS age")
+BIRTHDAY = ("MATCH (p:Person {name: 'Ann'}) OPTIONAL MATCH (p)-[:Knows]->(:Cell) "
+            "SET p.age = p.age + 1 RETURN p.name AS name, p.age AS age")
 
 
 def scenario(function):
@@ -61,7 +61,7 @@ class Birthdays:
 @scenario
 def statements(do):
     do("query", query="MATCH (p:Person) RETURN p.name AS name ORDER BY name", has={"name": "Bob"})
-    do("query", query="MATCH (p:Person) WHERE p.age = 'old' RETURN p.name", warns=1)
+    do("query", query="MATCH (p:Person) WHERE p.age = 'old' RETURN p.name", fails="type_error")
     do("mutate", query=BIRTHDAY, warns=1, has={"rows": [{"name": "Ann", "age": 31}]})
     do("mutate", query="CREATE (:Person {age: 1})", fails="constraint_violation")
     do("load", data=[File("name,age\nCy,29\n")], type="Person", has={"nodes_inserted": 1})

@@ -94,14 +94,14 @@ class Results(GdsCase):
                 [(0, 1, "PATH", 0.1, {"cost": 0.1}, False),
                  (1, 2, "PATH", 0.2, {"cost": 0.2}, False)])
             [(path,)] = self.rows(ROUTE + "RETURN path")
-            self.assertEqual([edge["cost"] for edge in path.relationships], [0.1, 0.2])
+            self.assertEqual([edge["cost"] for edge in path.edges], [0.1, 0.2])
 
     def test_virtual_edges_are_read_among_many_stored_ones(self):
         for schema in (None, SCHEMA):
             self.draw(" ".join(f"{k}>{k + 1}:2" for k in range(300)), schema)
             self.graph.command("optimize")
             self.project()
-            edges = ROUTE + """MATCH ()-[s:R]->() WITH path, collect(s) AS stored
+            edges = ROUTE + """MATCH ()-[e:R]->() WITH path, collect(e) AS stored
                                UNWIND stored + relationships(path) AS r """
             self.assertEqual(self.rows(edges + "RETURN sum(r.w), sum(r.cost), "
                                        "sum(CASE WHEN r:R THEN 1 END), count(DISTINCT id(r))"),
@@ -113,7 +113,7 @@ class Results(GdsCase):
             self.draw("0>1:1 1>2:2", schema)
             self.project()
             legs = ROUTE + "UNWIND relationships(path) AS r "
-            for ending in ("SET r.cost = 7.0", "DELETE r",
+            for ending in ("SET r.w = 7.0", "DELETE r",
                            "CALL (r) { CREATE (:N {k: 7, real: r.cost}) } IN TRANSACTIONS"):
                 self.assertIn("virtual", self.fails(braid.Error, self.rows, legs + ending).message)
             self.rows(legs + "WITH r, endNode(r) AS n SET n.real = r.cost")
@@ -159,7 +159,8 @@ class UndirectedTypes(GdsCase):
             self.assert_close(self.algo("betweenness", "score", weight="w"),
                               nx.betweenness_centrality(mixed, normalized=False, weight="weight"))
             self.assert_close(self.algo("pageRank", "score", weight="w"),
-                              nx.pagerank(mixed, tol=1e-12, max_iter=1000), 1e-7)
+                              nx.link_analysis.pagerank_alg._pagerank_python(  # needs no SciPy
+                                  mixed, tol=1e-12, max_iter=1000), 1e-7)
             wanted = [(a, b, distance, distance) for a, found in
                       nx.all_pairs_dijkstra_path_length(mixed) for b, distance in found.items()]
             for call in ("CALL algo.shortestPaths(a, {weight: 'w'})",

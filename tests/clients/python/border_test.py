@@ -149,16 +149,13 @@ class TypedTest(LocalCase):
         self.assertEqual(self.graph.query("SELECT tax FROM rate", lang="sql").scalar(), 25)
         self.assertEqual(self.graph.prepare("SELECT tax FROM rate", "sql").query().scalar(), 25)
 
-    def test_a_comparison_that_is_never_true_warns(self):
+    def test_a_comparison_that_is_never_true_is_refused(self):
         read = "MATCH (i:Item) WHERE i.n = $n RETURN i"
         write = "MATCH (i:Item) WHERE i.n = $n DELETE i"
         for call in (lambda n: self.graph.query(read, n), lambda n: self.graph.mutate(write, n),
                      lambda n: self.graph.commit([], write, n)):
-            with warnings.catch_warnings(record=True, action="always") as caught:
-                call({"n": 1})
-                call({"n": "1"})
-            self.assertEqual([(each.category, each.filename) for each in caught],
-                             [(braid.QueryWarning, __file__)])
+            call({"n": 1})
+            self.fails(braid.TypeCheckError, call, {"n": "1"})
 
 
 class ServedTypedTest(Served, TypedTest):

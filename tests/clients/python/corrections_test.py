@@ -307,7 +307,9 @@ class RepeatedCommits(CorrectionCase):
         with self.diverged("typed", [count(100), count(30)], [], []) as graph:
             for branch in graph, graph.on("side"):
                 branch.revert("HEAD")
-            self.assertEqual(self.outcomes(graph), [CONFLICT] * 2)
+            self.assertEqual(self.trial(graph, values("n", k="tea")), CONFLICT)
+            self.expire(graph)
+            self.fails(braid.GoneError, graph.merge, "side")
 
     def test_a_pick_that_changes_no_number_leaves_sums_alone(self):
         named = "MATCH (x:N) SET x.city = 'Oslo'"

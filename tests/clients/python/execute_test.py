@@ -119,13 +119,13 @@ class ExecuteTest(LocalCase):
         for name in ("jsonl", "csv", "csv-excel", "arrow", "parquet", "graphml", "turtle",
                      "ntriples", "nquads", "trig"):
             with self.subTest(name):
-                files = self.graph.export(self.folder / name, format=name)
+                files = self.graph.export(self.folder / name, format=name, lossy=True)
                 other = self.folder / f"command-{name}"
-                self.cli("export", self.path, "--format", name, "--output", other)
+                self.cli("export", self.path, "--format", name, "--output", other, "--lossy")
                 expected = sorted(other.iterdir()) if other.is_dir() else [other]
                 self.assertEqual([file.read_bytes() for file in sorted(files)],
                                  [file.read_bytes() for file in expected])
-        self.assertWarnsRegex(braid.ExportWarning, "^RDF", self.graph.export, self.folder / "a.ttl")
+        self.fails(braid.UnsupportedError, self.graph.export, self.folder / "a.ttl")
 
     def test_export_follows_the_view_and_keeps_a_file_on_failure(self):
         def exported():

@@ -125,7 +125,7 @@ class FramesTest(LocalCase):
         self.graph.load(pd.DataFrame({"n": [1], "day": [day], "moment": [day + tick], "x": [0]}),
                         "Item", truncate_times=True, skip_column="x")
         for test, value, count in [("day =", day, 1), ("day >", day, 0), ("moment =", day, 1),
-                                   ("moment <", day + tick, 1), ("moment >=", day + tick, 0)]:
+                                   ("moment <", day + tick, 0), ("moment >=", day + tick, 1)]:
             rows = self.graph.query(f"MATCH (i:Item) WHERE i.{test} $v RETURN i.n AS n",
                                     {"v": value})
             self.assertEqual(rows.to_pandas()["n"].sum(), count, test)

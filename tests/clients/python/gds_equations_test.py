@@ -277,7 +277,8 @@ class Equations(GdsCase):
                 SEEDS, [(8, 25, 0.3, 0.02), (30, 10, 0.25, 0.004), (5, 60, 0.08, 0.02)]):
             planted = nx.planted_partition_graph(groups, size, inside, between, seed=seed)
             nx.set_edge_attributes(planted, 1.0, "weight")
-            self.build([{"k": k} for k in planted], list(planted.edges(data="weight")))
+            self.build([{"k": k, "v": [1.0], "tags": [1], "age": 1} for k in planted],
+                       list(planted.edges(data="weight")))
             self.project(orientation="UNDIRECTED")
             for limit in 10, 2, 1:
                 config = {"includeIntermediateCommunities": True, "maxLevels": limit,

@@ -14,7 +14,7 @@ LOAD = "LOAD CSV WITH HEADERS FROM 'file:///a.csv' AS row "
 
 class Imports(FolderCase):
     def open(self, directory):
-        (self.folder / "a.csv").write_text("a\n1\n2,extra\n")
+        (self.folder / "a.csv").write_text("a,b\n1,x\n2\n")
         with unittest.mock.patch.dict(os.environ, BRAID_IMPORT_DIR=str(directory)):
             return self.enterContext(braid.init(self.path))
 

@@ -164,7 +164,8 @@ class MissingNames(FolderCase):
         with warnings.catch_warnings(record=True) as caught:
             warnings.simplefilter("always", braid.QueryWarning)
             target.execute(text)
-        self.assertEqual(tuple(str(each.message) for each in caught), expected, text)
+        self.assertEqual(tuple(str(each.message).rpartition(" [note: ")[0] for each in caught),
+                         expected, text)
 
     def check_statements(self, graph):
         self.check(graph, "MATCH (p:Persn) RETURN p.nmae", self.LABEL, self.PROPERTY)

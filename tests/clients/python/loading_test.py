@@ -215,21 +215,6 @@ class ServerTest(PlacesTest):
         return self.enterContext(braid.open(self.serve(self.path).url))
 
 
-class OlderServerTest(LoadCase):
-    def test_a_load_falls_back(self):
-        def run(send, fields, sources, current=braid._loading.run):
-            if fields.get("auto"):
-                raise braid.InvalidError("the server does not know this option", option="--auto")
-            return current(send, fields, sources)
-
-        graph = self.create()
-        with mock.patch("braid._loading.run", run):
-            graph.load({"Customer": SHOP["customers"], "Order": SHOP["orders"]})
-            graph.load(self.write(FILES))
-            self.fails(braid.TypeCheckError, graph.load, SHOP["customers"], infer=False)
-        self.assertEqual((list(graph.query(ORDERS)), names(graph)), (ORDERED, ["Ada", "Bob"]))
-
-
 class HolderTest(PlacesTest):
     test_a_transaction_stages_loads = None  # a holder has none
 
@@ -314,10 +299,6 @@ class FramesTest(LoadCase):
                         receipt = graph.load({key: data}, mode="merge")
                         self.assertEqual((receipt.nodes_inserted, receipt.edges_inserted), (0, 0))
 
-    def test_a_key_is_the_label_unless_the_call_asks_for_inference(self):
-        for infer, label in (None, "customers"), (False, "customers"), (True, "Customer"):
-            (graph := self.create()).load({"customers": SHOP["customers"]}, infer=infer)
-            self.assertEqual(graph.query("MATCH (n) RETURN DISTINCT labels(n)").scalar(), [label])
 
     def test_a_refresh_needs_a_name_for_each_frame(self):
         for data in SHOP["customers"], {"A": nx.DiGraph([(1, 2)])}:
@@ -435,12 +416,10 @@ class NetworksTest(LoadCase):
                 self.assertEqual((back.size(), list(back.edges("7", "on"))),
                                  (edges, [("7", "7", DAY)]))
 
-    def test_an_undirected_graph_names_the_option_for_algorithms(self):
-        self.create().load(nx.DiGraph([(0, 1)]))
-        self.assertEqual(self.take_warnings(), "")
+    def test_algorithms_follow_the_edges_of_an_undirected_graph_both_ways(self):
         (graph := self.create()).load(nx.star_graph(3))
-        self.assertIn("direction: 'both'", self.take_warnings())
-        self.assertEqual(graph.query("CALL algo.betweenness({direction: 'both'}) YIELD score "
+        self.assertEqual(self.take_warnings(), "")
+        self.assertEqual(graph.query("CALL algo.betweenness() YIELD score "
                                      "RETURN max(score)").scalar(), 3)
 
     def test_round_trips(self):

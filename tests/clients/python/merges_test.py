@@ -73,7 +73,7 @@ class MergeValuesTest(FolderCase):
             graph.mutate("MATCH (i) SET i = $v",
                          {"v": {"b": b"a", "d": dt.date(2024, 1, 2), "f": 3.0}})
             [row] = graph.command("diff", a="HEAD~1", b="HEAD")["rows"]
-            self.same(row["after"], {"b": "base64:YQ==", "d": "2024-01-02", "f": 3})
+            self.same(row["after"], {"b": "base64:YQ==", "d": "2024-01-02", "f": 3.0})
 
 
 class ServedMergeValuesTest(MergeValuesTest):

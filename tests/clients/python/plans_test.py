@@ -99,14 +99,12 @@ class LaterLoads(PlanCase):
                 graph.load(paths, memory=1000)
             self.assertEqual(graph.load(paths, memory=64 << 20).nodes_inserted, 1)
 
-    def test_dates_in_json_stay_strings_with_a_warning_that_converts_them(self):
+    def test_dates_in_json_are_dates_unless_an_option_keeps_the_text(self):
         notes = self.folder / "notes.json"
         notes.write_text('[{"id": 1, "day": "2026-03-01"}]')
-        for options, kind in (({}, "STRING"), ({"rename": {"day": "day:date"}}, "DATE")):
+        for options, kind in (({}, "DATE"), ({"rename": {"day": "day:string"}}, "STRING")):
             with braid.connect() as graph:
-                with self.listening():
-                    graph.load(notes, **options)
-                self.assertEqual("day:date" in self.said, not options)
+                graph.load(notes, **options)
                 self.assertEqual(graph.query("MATCH (n) RETURN valueType(n.day)").scalar(),
                                  f"{kind} NOT NULL")
 
@@ -242,7 +240,7 @@ class LaterLoads(PlanCase):
         self.load({"orders": "id,customer_id 14,none1"})
         self.assertIn("the plan has this column as I64", self.said)
 
-    def test_without_a_plan_a_load_warns(self):
+    def test_without_a_plan_a_load_that_would_make_no_edges_fails(self):
         for schema in None, ("node Customer { id: I64 @key  name: String } edge HasCustomer: "
                              "Order -> Customer node Order { id: I64 @key  customer_id: I64 }"):
             self.start(schema=schema, branches=())
@@ -250,8 +248,8 @@ class LaterLoads(PlanCase):
             self.load(SHOP | edges)
             self.load(edges, mode="merge", dry_run=True)
             self.assertIn("added again", self.said)
-            self.load({"orders": "id,customer_id 11,2"}, mode="merge")
-            self.assertIn("stored rows have HasCustomer edges", self.said)
+            with self.assertRaisesRegex(braid.InvalidError, "stored rows have HasCustomer edges"):
+                self.load({"orders": "id,customer_id 11,2"}, mode="merge")
             self.load({"orders": "id,customer_id 11,2"}, mode="merge", infer=True)
             self.assertEqual(self.rows(BUYERS), [(11, "Bob"), (12, "Bob")])
 

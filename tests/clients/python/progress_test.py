@@ -92,7 +92,7 @@ class InProcess(Base):
     def test_embed_shows_its_total_and_keeps_its_options_and_result(self):
         draft = self.graph.create_branch("draft")
         with unittest.mock.patch.dict(os.environ, BRAID_PROGRESS="0"):
-            draft.load([{**doc, "v": [1, 2, 3, 4]} for doc in DOCS], "Doc")
+            draft.load([{**doc, "v": [1, 2, 3, 4]} for doc in DOCS], "Doc", given_vectors=True)
         result = self.check_shown_and_removed(lambda: self.graph.command(
             "embed", branch="draft", all=True, type=["Doc"], rows_per_commit=20))
         self.assertEqual(result, {"nodes_updated": 30, "commits": 2, "commit": draft.log()[0].id})

@@ -56,7 +56,7 @@ class Updates(BranchesCase):
         self.graph.apply_schema(renamed)
         self.assertTrue(self.graph.request(1).check())
         self.graph.apply_schema(renamed.replace("a: I64?  b", 'z: I64? @rename_from("a")  b'))
-        self.graph.protect()
+        self.graph.protect(approvals=0)
         self.assertEqual([each.reason for each in self.graph.request(1).check().blockers],
                          ["renamed"])
         self.graph.request(1).update()

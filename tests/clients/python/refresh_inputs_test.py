@@ -281,7 +281,8 @@ class Labels(RefreshCase):
         rows = "x,red,big,{0}\nx,blue,big,{0}\ny,red,big,{0}\ny,red,big,{0}\n"
         self.load("kind,colour,size,old\n" + rows.format("o"), "items.csv", None)
         self.graph.execute("MATCH (n {colour: 'blue'}) SET n.note = 'kept'")
-        self.refresh("kind,colour,size,new\n" + rows.format("n"), "items.csv", None)
+        self.refresh("kind,colour,size,new\n" + rows.format("n"), "items.csv", None,
+                     skip_column="old")
         self.assertEqual(self.rows("MATCH (n) RETURN count(*), count(n.new), collect(n.note)"),
                          [(4, 4, ["kept"])])
 

@@ -33,7 +33,7 @@ class Teamwork(BranchesCase):
                               branches=[f"agent{i}" for i in range(agents)])
         for text in RULES:
             self.graph.execute(text)
-        self.graph.protect()
+        self.graph.protect(self_approval=True)
         people, edges = collections.defaultdict(list), collections.defaultdict(list)
         for agent, branch in enumerate(branches):
             pairs = [[p, chance.randrange(2)] for p in chance.sample(range(2 * rows), rows)]

@@ -36,7 +36,7 @@ class Warnings(FolderCase):
     def test_an_export_has_a_note(self):
         self.graph.execute("CREATE (:Cell {text: '=1+1'})")
         self.assert_warns(braid.ExportWarning, ("note", "formula_text"), self.graph.export,
-                          self.folder / "cells.csv", type="Cell")
+                          self.folder / "cells.csv", type="Cell", columns=True)
 
     def test_the_package_raises_only_codes_of_the_table(self):
         source = "".join(path.read_text() for path in (ROOT / "python/braid").glob("*.py"))

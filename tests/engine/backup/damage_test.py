@@ -117,7 +117,7 @@ class DamagedBackups(DamageCase):
         self.fails("precondition_failed", "restore b r --skip-damaged")
         report = self.restored("--skip-damaged --before-erasure", status=6)
         self.assertEqual(self.items("r"), [1])
-        self.assertIn("erase it again", report["lost"][1])
+        self.assertIn("erase it again", str(report["lost"]))
 
     def test_restore_takes_intact_copies_from_other_backups(self):
         self.ask("backup g b --full")

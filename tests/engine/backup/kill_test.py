@@ -105,10 +105,10 @@ class Kills(BackupCase):
             self.assertEqual(self.restored_head(), self.new)
 
     def crash(self, n):
-        """Leaves a durable commit that readers do not show."""
+        """Leaves a durable commit that no writer has confirmed."""
         self.traced(f"mutate g {insert(n)}", None,
                     ["fdatasync", "*/log/0*.seg", "first", "2", "kill", ""])
-        self.assertNotIn(n, self.items("g"))
+        self.assertIn(b"unverified_commits", self.start("verify g").stderr)
 
     def test_a_crashed_graph_is_recovered_first(self):
         self.crash(3)

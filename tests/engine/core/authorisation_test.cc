@@ -91,7 +91,8 @@ class Authorisation : public testing::Test {
       case Method::optimize: return code_of(handle_of(*core_).optimize(by_ada<OptimizeOptions>()));
       case Method::cleanup: return code_of(handle_of(*core_).cleanup(by_ada<CleanupOptions>()));
       case Method::erase:
-        return code_of(engine::Eraser::erase_from(*core_, {.actor_name = "bob", .actor = "ada"}));
+        return unless_not_found(
+            code_of(engine::Eraser::erase_from(*core_, {.actor_name = "bob", .actor = "ada"})));
       case Method::clear_fence:
         return unless_not_found(code_of(clear_fence(graph, {"main"}, by_ada<WriteOptions>())));
       case Method::review: return code_of(review::protect(graph, {}, by_ada<WriteOptions>()));

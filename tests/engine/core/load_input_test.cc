@@ -61,7 +61,7 @@ TEST_F(LoadInput, BadTextIsRefusedWithItsPlaceAndTheGraphStays) {
   EXPECT_EQ(refused(with_note("\"\\ud800\"")), "parse_error 2 note");
   EXPECT_EQ(refused(with_note(std::string("\"\0\"", 3))), "parse_error 2 note");
   EXPECT_EQ(refused(with_note(std::string(50'000, '['))), "parse_error 2 note");
-  EXPECT_EQ(refused(with_note("\"\xC3\"")), "parse_error 2 note");
+  EXPECT_EQ(refused(with_note("\"\xC3\"")), "parse_error 2 -");
   EXPECT_EQ(refused(good + std::string(1, '\0')), "parse_error 2 -");
   EXPECT_EQ(refused(good + "\xEF\xBB\xBF" + item("x", 1)), "parse_error 2 -");
   EXPECT_EQ(refused("\n" + link("second", "nowhere") + good), "constraint_violation 2 to");

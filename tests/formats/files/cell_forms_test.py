@@ -48,12 +48,15 @@ class CellCase(GraphCase):
 
 class Amounts(CellCase):
     def test_currencies_before_and_after_the_number(self):
-        self.check({"$9.50": 9.5, "$1,200.50": 1200.5, "$.75": 0.75, "US$ 3": 3, "4 USD": 4,
-                    "$5 CAD": 5, "HK$6": 6, "£7": 7, "₹12,34,567.50": 1234567.5, "Rs.500": 500,
-                    "CHF 1'234.50": 1234.5, "Fr. 5.\u2013": 5, "800円": 800, "NA": None}, "F64")
-        self.check({"1.200,50 €": 1200.5, "9,5€": 9.5, "EUR 2,25": 2.25, "R$ 1.234,56": 1234.56,
-                    "1\u202f200,50\u00a0€": 1200.5, "12,- kr.": 12, "1.200,- €": 1200,
-                    "3,10 zł": 3.1, "R 4,50": 4.5, "5,-- €": 5}, "F64")
+        for cases in ({"$9.50": 9.5, "$1,200.50": 1200.5, "$.75": 0.75, "NA": None},
+                      {"US$ 3": 3, "4 USD": 4}, {"$5 CAD": 5}, {"HK$6": 6}, {"£7": 7},
+                      {"₹12,34,567.50": 1234567.5}, {"Rs.500": 500}, {"CHF 1'234.50": 1234.5},
+                      {"Fr. 5.\u2013": 5}, {"800円": 800},
+                      {"1.200,50 €": 1200.5, "9,5€": 9.5, "EUR 2,25": 2.25, "5,-- €": 5,
+                       "1\u202f200,50\u00a0€": 1200.5, "1.200,- €": 1200},
+                      {"R$ 1.234,56": 1234.56}, {"12,- kr.": 12}, {"3,10 zł": 3.1},
+                      {"R 4,50": 4.5}):
+            self.check(cases, "F64")
 
     def test_negative_amounts(self):
         self.check({"-$5.25": -5.25, "$-5.25": -5.25, "($1,200.50)": -1200.5, "$ (7.00)": -7,
@@ -77,17 +80,15 @@ class Amounts(CellCase):
         self.check({"1.200 €": 1200}, "F64", "--decimal-mark ,")
         self.check({"$3.459": 3.459}, "F64", "--decimal-mark .")
 
-    def test_different_units_in_a_column_get_a_warning(self):
+    def test_different_units_in_a_column_are_refused(self):
         for cells in (["$5", "€4"], ["5 USD", "4 CAD"], ["$5", "4%"]):
-            self.assertIn("cannot be compared", self.read(cells, "F64"))
-        self.assertNotIn("cannot be compared", self.read(["€5", "4 EUR", "3"], "F64"))
+            self.assertIn("in one unit", self.read(cells, "F64", status=1))
+        self.check({"€5": 5, "4 EUR": 4, "3": 3}, "F64")
 
-    def test_inference_names_the_option_and_the_plan_keeps_it(self):
+    def test_inference_reads_amounts_and_the_plan_keeps_them(self):
         cases = {"$9.50": 9.5, "($1,200.50)": -1200.5}
-        self.assertIn("--rename 'v=v:double'", self.infer(cases))
-        self.check_stored(cases)
         for options in ("", "--schemaless"):
-            self.infer(cases, f"--rename v=v:double {options}")
+            self.infer(cases, options)
             self.braid(f"load --mode merge --data {self.write([*cases, '$3'])}")
             self.check_stored([*cases.values(), 3])
 
@@ -148,15 +149,13 @@ class Lists(CellCase):
         self.infer(cases, "--rename v=v:string[]")
         self.check_stored(cases.values())
 
-    def test_inference_keeps_text_and_names_the_option(self):
+    def test_an_option_reads_lists_and_the_plan_keeps_it(self):
         for suffix, cases in {"string[]": {"[]": [], "['a', 'b']": ["a", "b"]},
                               "long[]": {"[1 2]": [1, 2], "(3, 4)": [3, 4]},
                               "double[]": {"[1, 2]": [1, 2], "[0.5 2. ]": [0.5, 2]},
                               "boolean[]": {"[True, False]": [True, False]}}.items():
             for options in ("", "--schemaless"):
                 with self.subTest(suffix=suffix, options=options):
-                    self.assertIn(f"--rename 'v=v:{suffix}'", self.infer(cases, options))
-                    self.check_stored(cases)
                     messages = self.infer(cases, f"{options} --rename v=v:{suffix}")
                     self.assertNotIn("warning", messages)
                     self.braid(f"load --mode merge --data {self.write([*cases, *cases])}")
@@ -177,11 +176,9 @@ def point(text):
 class Points(CellCase):
     OPTION = "--rename v=v:point"
 
-    def test_a_point_column_is_text_until_the_option_is_given(self):
+    def test_a_point_column_has_points_unless_an_option_keeps_the_text(self):
         cell = "{x:1.0, y:2.0}"
-        self.assertIn("--rename 'v:point=v:point'", self.check({cell: cell}, header="v:point"))
-        for option, value in (("--rename v:point=v:point", point("7203;POINT (1 2)")),
-                              ("--rename v=v:string", cell)):
+        for option, value in (("", point("7203;POINT (1 2)")), ("--rename v=v:string", cell)):
             self.assertNotIn("warning", self.check({cell: value}, None, option, "v:point"))
         self.check({cell: cell}, "String", self.OPTION, "v:point")
 

@@ -182,7 +182,7 @@ class Values(CsvCase):
         self.check("real", {"1,5": 1.5, "1.234": 1234, "1.234,5": 1234.5, "1,5E3": 1500})
         self.check("real", {"1.234": 1.234, "-inf": "-Infinity", "nan": "NaN"})
         self.check("real", {"1,234": 1.234}, "--decimal-mark ,")
-        self.check("real", {"1.234": 1.234}, warning="--decimal-mark", delimiter=";")
+        self.assertIn("--decimal-mark", self.load_column("real", ["1.234"], "", 1, ";"))
         self.check("whole", {"1,234": 1234, "2,000": 2000}, warning="--decimal-mark")
 
     def test_dates(self):
@@ -202,15 +202,15 @@ class Values(CsvCase):
             "Tue, 05 Mar 2024 12:00:00 GMT", "2024-03-05 12:00 am -1200",
             "2024-03-05T13:00:00,0+01:00[Europe/Paris]"], noon))
         self.check("time", {"2024-03-05T12:00:00.000999": noon}, warning="--truncate-times")
-        self.check("time", {"20240305120000000": noon}, warning="--time-unit digits")
+        self.check("time", {"20240305120000000": noon})
         self.check("time", {"1709640000": noon, "-0.25": "1969-12-31T23:59:59.750Z"},
                    "--time-unit s")
         self.check("time", {"-1": "1969-12-31T23:59:59.999Z"}, "--time-unit ns --truncate-times")
 
     def test_json_has_the_same_times(self):
         for value, options, warning, stored in [
-            (1709640000, "", "--time-unit", "1970-01-20T18:54:00.000Z"),
-            (20240305, "", "--time-unit", "1970-01-01T05:37:20.305Z"),
+            (1709640000, "--time-unit ms", "", "1970-01-20T18:54:00.000Z"),
+            (20240305, "--time-unit digits", "", "2024-03-05T00:00:00.000Z"),
             (1709640000.5, "--time-unit s", "", "2024-03-05T12:00:00.500Z"),
             ("31.01.2026 12:00:00.123456", "", "--truncate-times", "2026-01-31T12:00:00.123Z"),
         ]:

@@ -141,7 +141,7 @@ class Formats(GraphFileCase):
     def test_matrix_market(self):
         for text, ids, links, warning in [
                 (sample("symmetric.mtx"), "1 2 3 4", [("2", "1", 1.5), ("3", "3", -2250)],
-                 "undirected"),
+                 ""),
                 (sample("array.mtx"), "1 2",
                  [("1", "1", 0, 1), ("2", "1", 3, 2), ("1", "2", -3, 2)], "zeros"),
                 (sample("sloppy.mtx"), "r1 r2 c1 c2 c3", [("r1", "c3")], "comment"),

@@ -168,7 +168,7 @@ class Guesses(LaterCase):
     def test_a_stated_type_is_declared(self):
         zoned = ('"[datetime.datetime(2026, 1, 1, 13, 0, '
                  'tzinfo=datetime.timezone(datetime.timedelta(seconds=3600)))]"')
-        for kind, cell in ("double", "-"), ("int[]", "[0 1 ... 8 9]"), ("datetime[]", zoned):
+        for kind, cell in ("double", "many"), ("int[]", "[0 1 ... 8 9]"), ("datetime[]", zoned):
             self.new_folder()
             self.write({"items.csv": f"id,x\n1,{cell}\n"})
             self.run_braid("init", "g", "--infer", "items.csv", "--rename", f"x=x:{kind}",
@@ -176,7 +176,7 @@ class Guesses(LaterCase):
             self.assertIn("Item.x: expected", self.said)
 
     def test_a_later_load_states_a_type(self):
-        first = {"items.csv": "id,x 1,$9.50 2,$24.00"}
+        first = {"items.csv": "id,x 1,09.50 2,024.00"}
         for is_schemaless in self.both(first):
             name = "x" if is_schemaless else "x_value"
             for infer in [] if is_schemaless else ([], ["--infer"]):
@@ -184,7 +184,7 @@ class Guesses(LaterCase):
                                  fails=True)
                 self.assertIn("--rename 'x=x_value:double'", said)
             self.load(first, "--mode", "merge", "--infer", "--rename", f"x={name}:double")
-            self.load({"items.csv": "id,x 3,$100.00"})
+            self.load({"items.csv": "id,x 3,0100.00"})
             self.assertEqual(self.rows(f"MATCH (i) RETURN sum(i.{name})"), "133.5")
             self.assertNotIn("column(x, string)", self.schema())
 
@@ -195,9 +195,10 @@ class Guesses(LaterCase):
         self.assertEqual(self.rows(text), "2")
         self.assertEqual(self.rows(BUYERS), "1,Ann 2,Bob")
 
-    def test_a_json_string_among_numbers_is_reported(self):
+    def test_a_json_string_among_numbers_is_a_number(self):
         self.init({"items.json": lines((1, 24))}, "--schemaless")
-        self.assertIn('"9" is a string', self.load({"items.json": lines((2, "9"))}))
+        self.load({"items.json": lines((2, "9"))})
+        self.assertEqual(self.rows("MATCH (i) RETURN sum(i.x)"), "33")
 
     def test_a_doubtful_date_needs_an_option_and_no_other_type(self):
         self.init({"items.csv": "id,x 1,2026-01-31"})
@@ -367,7 +368,7 @@ class Reading(LaterCase):
                 self.assertNotIn("warning", self.load(later, "--type", "Sale"))
                 self.assertEqual(self.rows("MATCH (s) WHERE s.id > 2 RETURN s.total, s.day "
                                            "ORDER BY s.id"), "1125,2026-02-01 1.125,2026-01-02")
-                said = self.load({"other.csv": "id,total 5,1.125"}, "--type", "Sale")
+                said = self.load({"other.csv": "id,total 5,1.125"}, "--type", "Sale", fails=True)
                 self.assertIn("--decimal-mark", said)
 
     def test_a_later_decimal_mark_replaces_the_first(self):
@@ -435,7 +436,7 @@ class Reading(LaterCase):
             self.assertIn("column customer_id", self.load({"orders.csv": "id 3"}))
             for number, name in (4, "orders.csv"), (5, "orders.json"):
                 text = f"id,client {number},7" if number == 4 else '{"id":5,"client":7}'
-                said = self.load({name: text}, "--infer", "--dry-run")
+                said = self.load({name: text}, "--infer", "--dry-run", fails=True)
                 self.assertIn("--rename 'client=customer_id'", said, is_schemaless)
 
 

@@ -43,8 +43,7 @@ class Quotes(TextCase):
 
     def test_the_option_settles_it(self):
         joined = ["Open\nb,Plain\nc,Inch", "Last"]
-        self.assertIn("joins 3 lines", self.read(STRAY))
-        self.assertEqual(self.column(), joined)
+        self.assertIn("joins 3 lines", self.failure(STRAY))
         for answer, values in [("no", TITLES), ("yes", joined)]:
             self.assertNotIn("warning", self.read(STRAY, f"--quotes {answer}"))
             self.assertEqual(self.column(), values)
@@ -55,7 +54,7 @@ class Quotes(TextCase):
 
     def test_late_quotes_are_noticed(self):
         late = FILLER + STRAY.partition("\n")[2]
-        self.assertIn("T.csv:302", self.read(late))
+        self.assertIn("line: 302", self.failure(late))
         self.assertIn("--quotes no", self.failure(late.replace(",", "\t")))
         self.assertIn("--quotes no", self.read((FILLER + 'a,"Open\n').replace(",", "\t")))
         self.assertEqual(self.column()[-1], '"Open')

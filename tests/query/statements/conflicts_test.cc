@@ -123,7 +123,7 @@ TEST(CypherWrites, AValueThatIsConvertedForStorageIsFoundAgain) {
   EXPECT_EQ(run(graph,
                 given + "MATCH (e) RETURN e.at = t, e.at < t, t <= e.at, e.size IN [s], e.at.hour"),
             "[true,false,true,true,9]");
-  EXPECT_EQ(run(graph, "MATCH (e) WHERE e.at > '2019-01-01' RETURN e"), "type_error");
+  EXPECT_EQ(run(graph, "MATCH (e) WHERE e.at > '2019-01-01' RETURN count(*)"), "[1]");
 }
 
 TEST(CypherWrites, MergeOnSeveralPropertiesUsesTheSelectiveOne) {

@@ -60,6 +60,8 @@ class RandomStatements(unittest.TestCase):
             text, *result = chance.choices(
                 [generator.shortest, generator.nearest, generator.subgraphs, generator.read,
                  generator.starts, generator.ends], [1, 1, 3, 5, 4, 2])[0]()
+            if writes:  # a write is refused if it compares a node with nothing but numbers
+                text = text.replace("[null, 1]", "[null]")
             self.check(writes + text, *result)
 
     def test_results_equal_the_model(self):

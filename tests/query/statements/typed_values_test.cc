@@ -129,8 +129,9 @@ TEST(TypedComparisons, OneThatCanMatchRuns) {
 
 TEST(TypedComparisons, ASchemalessGraphKeepsTheRulesOfOpenCypher) {
   Graph graph = *Graph::in_memory("schemaless");
+  run(graph, "CREATE ({at: datetime('2024-03-05T00:00Z')})-[:FollowsUp]->()");
   const char* const text =
-      "CREATE (s {at: datetime('2024-03-05T00:00Z')})-[r:FollowsUp]->() "
+      "MATCH (s)-[r]->() "
       "RETURN s.at = date('2024-03-05'), s.at > date('2000'), type(r) = 'FOLLOWS_UP'";
   EXPECT_EQ(run(graph, text), "[false,null,false]");
   EXPECT_TRUE(warnings_of(graph, text).empty());

@@ -128,7 +128,8 @@ class GdsTest(DriverCase):
         execute(self.driver, "MATCH (n:N) WHERE n.k % 3 = 0 DETACH DELETE n", "shop/visible")
         calls = [f"CALL gds.{name}.stream('g')" for name in
                  ("pageRank", "leiden", "betweenness", "triangleCount", "nodeSimilarity")]
-        calls += ["CALL gds.graph.list() YIELD nodeCount, relationshipCount, degreeDistribution",
+        calls += ["CALL gds.graph.list() YIELD nodeCount, relationshipCount, degreeDistribution "
+                  "RETURN DISTINCT *",
                   "CALL algo.knn({property: 'k'}) YIELD node, other, similarity "
                   "RETURN node.k, other.k, similarity",
                   "CALL algo.leiden() YIELD node, levels RETURN node.k, levels",

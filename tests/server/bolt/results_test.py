@@ -66,13 +66,10 @@ class Warnings(ResultsCase):
 
     def test_positions_are_those_of_the_text_that_was_sent(self):
         self.open(TYPED)
-        for is_explicit in (False, True):
-            if is_explicit:
-                self.client.begin()
-            for end in ("RETURN a", "RETURN id(a)", "SET a.y = id(a)"):
-                result = self.client.run(f"MATCH (a:A)\nWHERE a.x = 'line 7'\nOR a.y = $y {end}",
-                                         {"y": "text"})
-                self.assertEqual([text[:7] for text in warnings(result)], ["line 2,", "line 3,"])
+        for end in ("RETURN a", "RETURN id(a)", "SET a.y = id(a)"):
+            with self.failure("ClientError.Statement.TypeError", "line 3, column 4"):
+                self.connect().run(f"MATCH (a:A)\nWHERE id(a) = 7\nOR a.y = $y {end}",
+                                   {"y": "text"})
 
 
 class Plans(ResultsCase):
@@ -253,7 +250,7 @@ class IntegerIds(ResultsCase):
             self.assertEqual([each["gql_status"] for each in result.summary["statuses"]], ["00000"])
         self.assertIn("by integer id", str(self.client.run(f"EXPLAIN {text}").summary["plan"]))
         self.assertEqual(self.query(f"CYPHER id=integer {text}"), [(TWIN_ID,)])
-        self.assertEqual(self.query(text), [])
+        self.refused("type_error", "query -e", text)
         self.refused("parse_error", "query -e", f"CYPHER id=int {text}")
 
     def check_lookups(self, count):

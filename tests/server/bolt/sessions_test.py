@@ -85,7 +85,7 @@ class ResultsTest(DriverCase):
             "RETURN 1; RETURN 2": "Statement.SyntaxError",
             "RETURN $absent": "Statement.ParameterMissing",
             "UNWIND [1, 0] AS x RETURN 1 / x": "Statement.ArithmeticError",
-            "CREATE ({map: {a: 1}})": "Statement.TypeError",
+            "MATCH (a:A) SET a.other = a": "Statement.TypeError",
             "CALL no.such()": "Procedure.ProcedureNotFound",
             "CREATE (:A {k: 1})": "Schema.ConstraintValidationFailed",
             "MATCH (n:A) DELETE n": "Schema.ConstraintValidationFailed",

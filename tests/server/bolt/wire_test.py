@@ -291,7 +291,7 @@ class Statements(WireCase):
 
     def test_a_write_with_a_misspelt_key_is_refused(self):
         client, metadata = self.connect(), {"idempotencyKey": "k", "app": "shop"}
-        with self.failure("ClientError.Request.Invalid", "`idempotency_key`"):
+        with self.failure("ClientError.Statement.ArgumentError", "`idempotency_key`"):
             client.run("CREATE (:Person {name: 'Dan'})", tx_metadata=metadata)
         count = "MATCH (p:Person {name: 'Dan'}) RETURN count(*)"
         self.assertEqual(self.connect().run(count, tx_metadata=metadata).rows, [[0]])
@@ -309,6 +309,11 @@ class Statements(WireCase):
         with self.failure("ClientError.Statement.SyntaxError", "line 2, column 15 (offset: 24)"):
             client.run("MATCH (é)\nRETURN id(é), nope")
         text = "MATCH (p:Person) WHERE p.age = '30' RETURN id(p)"
+        with self.failure("ClientError.Statement.TypeError", "line 1, column 24 (offset: 23)"):
+            self.connect().run(text)
+
+    def test_a_minimum_severity_leaves_out_the_warnings(self):
+        client, text = self.connect(), "MATCH (p:Person)-[:Knows]->(:Cell) RETURN id(p)"
         no_data, warning = client.run(text).summary["statuses"]
         self.assertEqual((no_data["gql_status"], warning["description"][:7]), ("02000", "line 1,"))
         self.assertEqual(client.run(text, notifications_minimum_severity="OFF").summary["statuses"],

@@ -141,7 +141,8 @@ WRITES = [
 TRIPLES = "SELECT * { ?s ?p ?o }"
 TURTLE = {"content-type": "text/turtle"}
 WRITES += [
-    rows("sparql_get", query=TRIPLES), rows("rdf_get"), rows("command_export", format="turtle"),
+    rows("sparql_get", query=TRIPLES), rows("rdf_get", lossy=True),
+    rows("command_export", format="turtle", lossy=True),
     rows("sparql_get", query="DESCRIBE node:Doc:guessed node:Doc:open"),
     rows("query", query=TRIPLES, lang="sparql"),
     rows("sparql_post", _body=TRIPLES.encode(),
@@ -263,7 +264,7 @@ MAINTENANCE = [
     rows("search", type="Doc", text_property="text", text="common"),
     write("command_cleanup", keep=1, yes=True),
     write("command_erase", node=["Doc", "guessed", "Doc", "none"], data="type,id\nDoc,nothing\n",
-          yes=True),
+          if_exists=True, yes=True),
     inspect("command_erasures"),
 ]
 

@@ -67,7 +67,7 @@ class Sources(ReviewCase):
 
     def test_a_restricted_list_counts_only_visible_rows(self) -> None:
         [row] = self.ask("restricted", "request/list")["rows"]
-        self.assertEqual((row["size"], row.get("conflicts"), row.get("ready")), (3, None, None))
+        self.assertEqual((row["size"], row.get("conflicts"), row.get("ready")), (2, None, None))
 
 
 class Approvers(IdentityCase):

@@ -28,6 +28,7 @@ needs_root = unittest.skipUnless(os.geteuid() == 0, "only root can act as anothe
 @contextlib.contextmanager
 def another_user() -> Iterator[None]:
     """The sockets that are created meanwhile belong to the user 65534."""
+    "localhost".encode("idna")  # that user may be unable to read the module
     os.seteuid(65534)
     try:
         yield

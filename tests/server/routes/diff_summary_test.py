@@ -2,6 +2,7 @@
 """What the review page reads: the summary of a branch, filtered pages and the nodes of edges."""
 
 import collections
+import itertools
 import json
 import random
 import unittest
@@ -125,14 +126,6 @@ class Summary(SummaryCase):
         self.assertEqual((done["outcome"], done["source_commit_id"]), ("fast_forward", head))
 
 
-def visible(rows, actor):
-    """A node is (type, age, note), and an edge (type, since, from, to)."""
-    def is_shown(name):
-        return actor == "all" or rows[name][1] % 2 == 0
-    return {name: row for name, row in rows.items()
-            if all(map(is_shown, row[2:] if row[0] == "Knows" else [name]))}
-
-
 def changes(before, after):
     found = []
     for name in before.keys() | after.keys():
@@ -169,9 +162,21 @@ class Model(SummaryCase):
             end[-1] in digits for end in (row[2:] if row[0] == "Knows" else [name]))}
         self.versions.append((commit, dict(self.model)))
 
+    def visible(self, version, actor):
+        """A node is (type, age, note), and an edge (type, since, from, to)."""
+        rows, *later = (each for _, each in self.versions[version:])
+
+        def is_shown(name):
+            latest = rows[name]
+            for each in itertools.takewhile(lambda each: name in each, later):
+                latest = each[name]
+            return actor == "all" or rows[name][1] % 2 == latest[1] % 2 == 0
+        return {name: row for name, row in rows.items()
+                if all(map(is_shown, row[2:] if row[0] == "Knows" else [name]))}
+
     def compare(self, first, last, actor):
-        (base, before), (commit, after) = self.versions[first], self.versions[last]
-        expected = changes(visible(before, actor), visible(after, actor))
+        base, commit = self.versions[first][0], self.versions[last][0]
+        expected = changes(self.visible(first, actor), self.visible(last, actor))
         token = f"token-{actor}"
         totals = self.summary(commit, base, token=token)["changes"]
         self.assertEqual({(each.get("type") or each["edge"], op): each[name]

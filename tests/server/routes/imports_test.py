@@ -19,7 +19,7 @@ class Imports(ServerCase):
             for labels in (["Note"], ["Draft", "Note"]) for owner in ("ann", "bob")])
         self.inside = self.folder / "import"
         self.inside.mkdir()
-        (self.inside / "a.csv").write_text("a\ninside,extra\n")
+        (self.inside / "a.csv").write_text("a,b\ninside\n")
         (self.folder / "b.csv").write_text("a\noutside\n")
 
     def read(self, url, **options):
@@ -56,7 +56,7 @@ class Imports(ServerCase):
         self.serve("--import-dir", self.inside)
         answer = self.read("file:///a.csv")
         self.assertEqual(answer["rows"], [{"a": "inside", "file": "/a.csv"}])
-        self.assertIn("more fields", answer["warnings"][0])
+        self.assertIn("fewer fields", answer["warnings"][0])
         for name in ("../b.csv", "%2e%2e%2fb.csv", "../absent", "link.csv", "up/b.csv", "pipe", ""):
             self.read("file:///" + name, status=403)
         self.read(f"file://{self.folder}/b.csv", status=404)

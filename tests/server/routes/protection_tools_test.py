@@ -135,7 +135,7 @@ class Writers(ProtectedCase):
 
 class Embeddings(EndpointCase):
     def test_a_backfill_is_refused_before_it_calls_the_endpoint(self) -> None:
-        self.braid("load --data -", data=jsonl(doc("a", "words", v=[1, 2, 3, 4])))
+        self.braid("load --data - --given-vectors", data=jsonl(doc("a", "words", v=[1, 2, 3, 4])))
         self.braid("branch protect main")
         self.refused("precondition_failed", "embed --all")
         self.assertEqual(self.requests, [])

@@ -117,8 +117,7 @@ class Proposals(RestrictedCase):
                      "CREATE (:Diary {name: 'c', owner: 'bob'})")
         transaction = Transaction(self, "ann")
         [(result,)] = transaction.run("CALL braid.request.update(1)")
-        self.assertEqual((result["changes"], result["nodes_inserted"]),
-                         ([{"type": "Diary", "inserted": 0, "updated": 0, "deleted": 1}], 0))
+        self.assertEqual((result["changes"], result["nodes_inserted"]), ([], 0))
         receipt = transaction.send("commit")
         self.assertNotRegex(json.dumps(receipt), r'(inserted|updated)": [1-9]')
         self.assertEqual(self.values("MATCH (d:Diary) RETURN count(*) AS v", "draft"), [3])
@@ -268,11 +267,11 @@ class SharedRows(RestrictedCase):
 
     def test_a_writer_without_rules_and_one_transaction(self) -> None:
         self.ask("bob", "branch/create", name="bob")
-        self.write("admin", "main", self.FIND + " SET t:Diary, t.owner = 'ann', t.secret = 1")
         transaction = Transaction(self, "bob", branch="bob")
         transaction.run(self.FIND)
         transaction.run("MATCH (t:Topic) SET t:Diary, t.owner = 'bob'")
         transaction.send("commit")
+        self.write("admin", "main", self.FIND + " SET t:Diary, t.owner = 'ann', t.secret = 1")
         self.assert_one_side_stays("theirs", ["name", "owner"], 0)
 
     def test_two_loads_that_put_a_row_under_a_rule(self) -> None:

@@ -150,7 +150,9 @@ class RowRules(ReviewCase):
                 self.ask("admin", "request/merge", request=1, commit=self.head, delete_branch=True)
             with self.subTest(stage):
                 self.assertEqual(self.totals("admin"), {"Doc": (0, 4, 0), "Cites": (1, 0, 0)})
-                self.assertEqual(self.totals("restricted"), {"Doc": (1, 1, 1)})
+                # Each version of a row is hidden while main hides that row.
+                self.assertEqual(self.totals("restricted"),
+                                 {"Doc": (1, 1, 0) if stage == "merged" else (0, 1, 1)})
                 page = self.ask("restricted", "request/show", request=1)
                 self.assertNotIn("Cites", str(page))
                 self.assertEqual([each["text"] for each in page["comments"]],

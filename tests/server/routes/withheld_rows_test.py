@@ -142,7 +142,7 @@ class AnyGraph(DocsCase):
         self.assertEqual({self.names(branch="child"), self.names(snapshot="open~1")}, {"ab"})
         self.remove("c", "open")
         self.run_as("lead", "tag create", "last", "--from", "open")
-        self.run_as("lead", "branch delete", "open", "--force")
+        self.run_as("lead", "branch delete", "open", "--yes")
         self.restart()
         self.assertEqual(self.names(branch="child"), "ab")
 

@@ -127,7 +127,7 @@ class EndpointCase(ServerCase):
 
     def load_without_vectors(self, *rows):
         self.configure(url="")
-        self.put("main", *rows)
+        self.load(rows, mode="merge", options="--given-vectors")
         self.configure(url=self.url)
 
     def vectors(self, options=""):

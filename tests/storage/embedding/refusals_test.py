@@ -51,7 +51,8 @@ class Refusals(EndpointCase):
         self.assert_embedded(a="x", b=None, c="z")
 
     def test_recomputing_keeps_the_vector_of_a_refused_row(self):
-        self.load([doc("a", "bad", v=[1, 2, 3, 4]), doc("b", "x", v=[1, 2, 3, 4])])
+        self.load([doc("a", "bad", v=[1, 2, 3, 4]), doc("b", "x", v=[1, 2, 3, 4])],
+                  options="--given-vectors")
         self.refused("bad_request", "embed --all")
         self.assertEqual(self.vectors(), {"a": [1, 2, 3, 4], "b": vector_of("x")})
 

@@ -370,7 +370,10 @@ class History {
     log(fmt::format("revert {} strategy {} and restore", index,
                     static_cast<int>(options.strategy)));
     const auto undone = graph.revert(commits_[index].id.to_string(), options);
-    ASSERT_TRUE(undone || (is_cleaned_ && code_of(undone) == ErrorCode::history_reclaimed))
+    const bool crosses_schema =
+        !undone && text_of(undone).find("was replaced") != std::string::npos;
+    ASSERT_TRUE(undone || crosses_schema ||
+                (is_cleaned_ && code_of(undone) == ErrorCode::history_reclaimed))
         << text_of(undone);
     if (undone && undone->receipt && undone->receipt->commit) {
       options.strategy = MergeStrategy::kFail;

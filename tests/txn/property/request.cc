@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "braid/input.h"
 #include "txn/property/random_change.h"
 
 namespace braid::model {
@@ -58,7 +59,9 @@ Result<Receipt> Request::send(engine::GraphCore& core) const {
   options.mode = *mode;
   options.from = from;
   std::vector<LoadSource> sources;
-  sources.push_back(LoadSource::from_text("rows", text));
+  InputOptions input;
+  input.values.ids = IdStyle::kBraid;
+  sources.push_back(LoadSource::from_text("rows", text).with(input));
   return handle_of(core).load(std::move(sources), options);
 }
 

@@ -120,7 +120,8 @@ bool is_one_family(TypeSet types) {
 
 /// Whether the schema alone tells its type.
 bool is_settled_by_schema(const StaticType& type) {
-  return type.inferred.is_declared && (type.known() & kMap) == 0;
+  return type.inferred.is_declared && (type.known() & kMap) == 0 &&
+         (type.known() != kList || is_one_family(type.known_elements() & ~kInstant));
 }
 
 /// Whether it has the same value throughout a run, and that depends on a parameter.

@@ -204,6 +204,9 @@ Typed Lowerer::lower_access(const Term& term, const Scope& scope) {
                            cited(term.name))
               .at(term.span));
   }
+  if (has_virtual_edges_ && term.name == "cost" && owner.type.types == kEdge &&
+      owner.type.labels == nullptr)
+    return {algebra::property(std::move(owner.value), term.name), {}};
   check(check_property(schema_, owner.type, term.name, term.span));
   return {algebra::property(std::move(owner.value), term.name),
           member_type(schema_, owner.type, term.name)};

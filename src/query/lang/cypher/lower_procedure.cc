@@ -106,6 +106,9 @@ ResultColumns Lowerer::lower_procedure(const Clause& clause, bool is_standalone,
       registered == procedures_.end()
           ? call_built_in(clause, scope, target)
           : call_registered(clause, *registered, is_standalone, scope, target);
+  if (clause.name.starts_with("gds.") &&
+      std::ranges::count(results, "path", &ResultColumn::name) > 0)
+    has_virtual_edges_ = true;
   if (clause.has_star && !is_standalone) {
     check(syntax_error("UnexpectedSyntax",
                        "YIELD * requires that CALL is the only clause; list the results by name",

@@ -269,6 +269,8 @@ class Lowerer {
   /// The variables that hold a part of a parameter, and so no node or relationship.
   algebra::SlotSet parameter_slots_;
   Comparisons comparisons_{schema_};
+  /// A procedure has yielded a path of virtual edges, whose property `cost` no type declares.
+  bool has_virtual_edges_ = false;
   bool has_match_ = false;
   bool has_import_ = false;
   bool reads_ids_ = false;

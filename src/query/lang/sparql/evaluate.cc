@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Expressions.
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
@@ -34,9 +36,9 @@ std::string_view conversion_for(const Value& text, const Value& other) {
 void Executor::note_operands(const Expression& comparison, const Value& left, const Value& right) {
   if (left.is_error() || right.is_error()) return;
   Met& met = comparisons_.try_emplace(&comparison, Met{comparisons_.size()}).first->second;
-  met.can_match =
-      met.can_match || left.type == right.type || (left.is_number() && right.is_number());
-  if (met.can_match || !met.problem.empty()) return;
+  const bool can_match = left.type == right.type || (left.is_number() && right.is_number());
+  met.can_match = met.can_match || can_match;
+  if (can_match || !met.problem.empty()) return;
   std::string_view problem = conversion_for(left, right);
   if (problem.empty()) problem = conversion_for(right, left);
   if (problem.empty()) return;
@@ -47,6 +49,12 @@ void Executor::note_operands(const Expression& comparison, const Value& left, co
     if (!name.empty()) place += " ?" + name;
   }
   met.problem = fmt::format("in the comparison {}: {}", place, problem);
+}
+
+bool Executor::has_mixed_comparison() const {
+  return std::ranges::any_of(comparisons_, [](const auto& each) {
+    return each.second.can_match && !each.second.problem.empty();
+  });
 }
 
 Status Executor::check_comparisons() const {

@@ -23,14 +23,16 @@ inline void append_columns(std::span<const Variable> columns, const Row& row,
 
 class Executor {
  public:
-  explicit Executor(Runtime& runtime)
-      : runtime_(runtime), plan_(make_plan(runtime)), functions_{runtime} {}
+  explicit Executor(Runtime& runtime, bool filters_last = false)
+      : runtime_(runtime), plan_(make_plan(runtime, filters_last)), functions_{runtime} {}
 
   /// Visits the solutions of the operation's query.
   Status solve(Callback<const Row&> visit);
   /// After solve() for an update: `type_error` if a comparison has met a value that is written in
   /// the wrong type, such as "2" for 2, and no pair of values that can match.
   Status check_comparisons() const;
+  /// Whether a comparison has met both. An early filter also meets values that no solution has.
+  bool has_mixed_comparison() const;
 
  private:
   using Next = Callback<>;

@@ -85,7 +85,7 @@ bool needs_isolation(const Pattern& group, const Scope& scope, bool has_own_filt
 
 class Planner {
  public:
-  explicit Planner(Runtime& runtime) : runtime_(runtime) {
+  Planner(Runtime& runtime, bool filters_last) : runtime_(runtime), filters_last_(filters_last) {
     for (Variable i = 0; i < runtime.initial_row().size(); ++i) {
       if (runtime.initial_row()[i] != 0) parameters_.insert(i);
     }
@@ -202,7 +202,7 @@ class Planner {
     };
     while (runtime_.step(rest.size() + filters.size())) {
       std::erase_if(filters, [&](const PendingFilter& filter) {
-        const bool is_ready = rest.empty() || (!filter.is_volatile &&
+        const bool is_ready = rest.empty() || (!filter.is_volatile && !filters_last_ &&
                                                std::ranges::all_of(filter.variables, is_final));
         if (is_ready) add_filter(*filter.expression, scope, out);
         return is_ready;
@@ -326,12 +326,15 @@ class Planner {
   }
 
   Runtime& runtime_;
+  bool filters_last_;
   Variables parameters_;
   Plan plan_;
 };
 
 }  // namespace
 
-Plan make_plan(Runtime& runtime) { return Planner(runtime).plan(); }
+Plan make_plan(Runtime& runtime, bool filters_last) {
+  return Planner(runtime, filters_last).plan();
+}
 
 }  // namespace braid::sparql

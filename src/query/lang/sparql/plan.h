@@ -57,7 +57,8 @@ struct Plan {
 /// Without the index, only a pattern that needs it has an estimate of this or more.
 inline constexpr double kScanEstimate = 1e4;
 
-Plan make_plan(Runtime& runtime);
+/// `filters_last`: each filter sees only the complete solutions of its group.
+Plan make_plan(Runtime& runtime, bool filters_last = false);
 /// How many matches a triple or a path has for one solution that binds these variables.
 double estimate_matches(Runtime& runtime, const Pattern& pattern, const Variables& bound);
 

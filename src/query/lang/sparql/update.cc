@@ -64,6 +64,11 @@ class Updater {
              runtime_.instantiate(operation_.inserted, row, add);
     }));
     BRAID_TRY(executor.check_comparisons());
+    if (executor.has_mixed_comparison()) {
+      Executor late(runtime_, /*filters_last=*/true);
+      BRAID_TRY(late.solve([](const Row&) { return true; }));
+      BRAID_TRY(late.check_comparisons());
+    }
     for (std::size_t i = 0; i < deleted.size(); ++i) BRAID_TRY(store_.erase(quad_of(deleted[i])));
     return insert_collected();
   }

@@ -225,9 +225,10 @@ bool is_about_recorded_layout(const Survey& survey, const load::Warning& warning
 /// The load of a plan is told what these warnings doubt, so it does not repeat them.
 void keep_settled_warnings(Survey& survey) {
   std::erase_if(survey.input_warnings, [&](const load::Warning& warning) {
-    const bool is_settled = is_one_of(warning.kind.row().code,
-                                      {"header", "no_header", "skipped_table", "missing_column"}) ||
-                            is_about_recorded_layout(survey, warning);
+    const bool is_settled =
+        is_one_of(warning.kind.row().code,
+                  {"header", "no_header", "skipped_table", "missing_column", "absent_reference"}) ||
+        is_about_recorded_layout(survey, warning);
     if (is_settled) survey.warnings.push_back(warning);
     return is_settled;
   });

@@ -293,7 +293,7 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
   if (header.is_headerless || (header.is_json && other.empty())) return;
   const schema::NodeType* const type =
       plan.is_edge || graph.is_schemaless() ? nullptr : graph.node_type(plan.labels.front());
-  const auto check = [&](const std::string& name, const std::string& use) {
+  const auto check = [&](const std::string& name, const std::string& use, bool is_doubt = true) {
     const auto index = type == nullptr ? std::nullopt : property_of_column(*type, name);
     const auto fills_it = [&](const HeaderField& field) {
       return index && property_of_column(*type, field.name) == index;
@@ -302,6 +302,12 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
         std::ranges::count(schema::kPlanEndpoints, name) > 0 ||
         std::ranges::count(options.skip, name) > 0)
       return;
+    if (!is_doubt) {
+      warnings.add({.kind = "absent_reference",
+                    .message = "the table lacks this column, " + use,
+                    .column = name});
+      return;
+    }
     warnings.add(
         {.kind = "missing_column",
          .message = fmt::format("the table lacks this column, {}; if it was renamed, pass {}, and "
@@ -313,7 +319,7 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
   for (const auto& [word, arguments] : plan.clauses) {
     for (std::size_t i = 0; i < arguments.size(); ++i) {
       if (word == "reference" && i >= 2)
-        check(arguments[i], "so new rows get no " + arguments[0] + " edges");
+        check(arguments[i], "so new rows get no " + arguments[0] + " edges", !other.empty());
       if (word == "match") check(arguments[i], "by which a row finds its stored version");
     }
     if (word == "rename" && option_column(header, arguments[0]) == kNoColumn) {
