@@ -218,9 +218,13 @@ class Loader {
     for (const auto& [i, table] : renamed) files_[i].options.type = table;
     if (!found) return Unit{};
     for (const LoadStep& step : found->proposal().plan) {
-      if (renamed.contains(step.source) && step.role != LoadStep::Role::kForeignKey &&
-          !step.options.type.empty())
-        files_[step.source].options.type = step.options.type;
+      if (!renamed.contains(step.source) || step.role == LoadStep::Role::kForeignKey) continue;
+      InputFile& file = files_[step.source];
+      // Rows that name their own types, such as triples, are found in the plan by the table's name.
+      if (step.options.type.empty() && keeps_names_) continue;
+      if (step.options.type.empty() && !file.options.type.empty())
+        inputs_.rename(file.path, renamed[step.source] + format_suffix_of(file.path));
+      file.options.type = step.options.type;
     }
     return Unit{};
   }

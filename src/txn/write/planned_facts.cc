@@ -91,6 +91,18 @@ Status settle_directions(PlannedRows& load, const table::Image& image) {
 }
 
 Result<schema::NamedList> with_facts(schema::NamedList list, const PlannedRows& load) {
+  for (const schema::NamedDeclaration& each : load.given) {
+    const auto* const plan = schema::find_plan(list, each.is_edge, each.labels.front());
+    for (const auto& [word, arguments] : each.clauses) {
+      if (word != "column" || arguments[1] != "string") continue;
+      const schema::LoadClause* const unit = schema::find_clause(plan, "unit", arguments[0]);
+      if (unit == nullptr) continue;
+      return Error(ErrorCode::type_error,
+                   fmt::format("{}.{} holds amounts in {}, so it cannot become text",
+                               each.labels.front(), arguments[0], unit->arguments[1]))
+          .with("remedy", "write all values in that unit, or load them into a new property");
+    }
+  }
   for (const schema::NamedDeclaration& each : load.new_units) {
     const schema::LoadClause& unit = each.clauses.front();
     const schema::LoadClause* const stored = schema::find_clause(

@@ -113,7 +113,8 @@ class Results(GdsCase):
             self.draw("0>1:1 1>2:2", schema)
             self.project()
             legs = ROUTE + "UNWIND relationships(path) AS r "
-            for ending in ("SET r.w = 7.0", "DELETE r",
+            self.fails(braid.Error, self.rows, legs + "SET r.w = 7.0")
+            for ending in ("DELETE r",
                            "CALL (r) { CREATE (:N {k: 7, real: r.cost}) } IN TRANSACTIONS"):
                 self.assertIn("virtual", self.fails(braid.Error, self.rows, legs + ending).message)
             self.rows(legs + "WITH r, endNode(r) AS n SET n.real = r.cost")

@@ -76,7 +76,7 @@ class Case(FolderCase):
         text = f"MATCH (o:Order) WHERE {test} RETURN o.id ORDER BY o.id"
         return self.graph.query(text, params).column()
 
-    def refused(self, text, params=None, run=None, words="never matches"):
+    def refused(self, text, params=None, run=None, words="never matches|cannot hold"):
         before = self.graph.log()
         with self.subTest(text), self.assertRaisesRegex(braid.TypeCheckError, words):
             (run or self.graph.mutate)(text, params)

@@ -80,7 +80,7 @@ class DictionaryKeys(FolderCase):
         return self.folder / name
 
     def test_a_key_gives_the_label_of_a_file_of_its_name(self):
-        for key, label in [("customers", "Customer"), ("Order Items", "OrderItem"),
+        for key, label in [("customers", "Customer"), ("order_items", "OrderItem"),
                            ("Customers", "Customers")]:
             for data in (self.ROWS, [{"id": 1, "name": "Ann"}], self.file("export.csv")):
                 for infer in (None, True, False):

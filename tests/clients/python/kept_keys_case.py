@@ -99,6 +99,8 @@ class KeptKeysCase(ModelCase):
 
     def merge_frame(self, graph, model, keys, name, value):
         """`Rows` is a source of Arrow batches that needs no other package."""
+        if type(value) in (int, float):  # a whole number would take the type of the stored ones
+            value += 0.5
         with braid.connect() as other:
             frame = other.query(f"UNWIND $keys AS key RETURN key AS `@id`, $value AS {name}",
                                 {"keys": keys, "value": value})

@@ -238,7 +238,7 @@ class LaterLoads(PlanCase):
         self.load({"orders_feb": "id,customer_id 13,1"}, dry_run=True)
         self.assertIn('type="Order" makes them one type', self.said)
         self.load({"orders": "id,customer_id 14,none1"})
-        self.assertIn("the plan has this column as I64", self.said)
+        self.assertIn('"none1" was stored as String', self.said)
 
     def test_without_a_plan_a_load_that_would_make_no_edges_fails(self):
         for schema in None, ("node Customer { id: I64 @key  name: String } edge HasCustomer: "

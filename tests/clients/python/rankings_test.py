@@ -44,7 +44,7 @@ class Rankings(FolderCase):
                "w": self.vector(chance.randint(2, 3)),
                "tags": [model.some_text(chance) for _ in range(chance.randrange(3))]}
         rows[k] = {name: value if chance.random() < 0.9 else None for name, value in row.items()}
-        rows[k] |= {"k": k, "level": chance.randrange(3)}
+        rows[k] |= {"k": k, "level": k % 3}  # a row rule also tests the latest version
         loop = "" if k % 3 else " MERGE (x)-[r:R]->(x) SET r += $row"
         return f"MERGE {node} SET x += $row{loop}", {"row": rows[k]}
 

@@ -462,16 +462,15 @@ class RowsWithoutKeys(WideningCase):
 
 
 class Replays(WideningCase):
-    def test_an_earlier_commit_is_reverted_and_picked_in_the_wider_type(self):
+    def test_an_earlier_commit_is_picked_in_the_wider_type_but_not_reverted(self):
         [one] = self.fill("I64", [1, 2], branches=["one"])
         self.put(self.graph, 0, 5)
         earlier = self.head()
         self.put(one, 1, 6)
         self.graph.apply_schema(shop("String"))
-        with warnings.catch_warnings(action="ignore", category=braid.QueryWarning):
-            self.graph.revert(earlier)
+        self.fails(braid.UnsupportedError, self.graph.revert, earlier)
         self.graph.cherry_pick(self.head(one))
-        self.assert_values(["1", "6"])
+        self.assert_values(["5", "6"])
         self.verify()
 
     def test_a_later_commit_is_picked_only_if_its_value_fits(self):

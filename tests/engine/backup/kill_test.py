@@ -108,7 +108,7 @@ class Kills(BackupCase):
         """Leaves a durable commit that no writer has confirmed."""
         self.traced(f"mutate g {insert(n)}", None,
                     ["fdatasync", "*/log/0*.seg", "first", "2", "kill", ""])
-        self.assertIn(b"unverified_commits", self.start("verify g").stderr)
+        self.assertIn("unverified_commits", str(self.attempt("verify g").stderr))
 
     def test_a_crashed_graph_is_recovered_first(self):
         self.crash(3)

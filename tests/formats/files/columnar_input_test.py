@@ -365,7 +365,8 @@ class Parquet(BothFormats, GraphCase):
             pq.write_table(pa.table({"k": [i]}), self.path)
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             self.path.rename(self.folder / f"{name}.parquet")
-            self.braid("load --type T --data", f"{name}.parquet")
+            self.braid(f"load --type T {'--skip-column v' * ('v=' in name)} --data",
+                       f"{name}.parquet")
         self.assertEqual(self.rows(), [{"k": i} for i in range(len(names))])
 
     def test_a_missing_library_affects_only_parquet(self):

@@ -173,7 +173,7 @@ class Files(GraphCase):
             rows = make(random.Random(41))
             self.create(schema, rows)
             for options in ("", f"--type {name}"):
-                xml = self.output(f"export --format graphml {options}")
+                xml = self.output(f"export --format graphml --lossy {options}")
                 graph = ElementTree.fromstring(xml)[-1]
                 nodes = {each.get("id") for each in graph.findall("{*}node")}
                 edges = graph.findall("{*}edge")

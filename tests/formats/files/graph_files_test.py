@@ -342,7 +342,7 @@ class NodeLink(GraphFileCase):
 class OwnExport(GraphFileCase):
     def check(self, schema, rows, *targets):
         self.create(schema, rows)
-        before, xml = self.output("export"), self.output("export --format graphml")
+        before, xml = self.output("export"), self.output("export --format graphml --lossy")
         for target in targets:
             self.read(xml, schema=target)
             self.assertCountEqual(self.output("export").splitlines(), before.splitlines())

@@ -153,11 +153,10 @@ class Plans(ValuesCase):
                 self.assertIn("plain numbers",
                               self.load(table(["15%"], first=2), *options, fails=True))
 
-    def test_planned_numbers_take_no_text(self) -> None:
+    def test_planned_numbers_take_no_ambiguous_number(self) -> None:
         self.init(table([5]), "--schemaless")
         for suffix in "csv", "jsonl", "xlsx":
-            for text in "many", "007":
-                self.assertIn("x=x:string", self.load(table([text], suffix, first=2), fails=True))
+            self.assertIn("x=x:string", self.load(table(["38,40"], suffix, first=2), fails=True))
         self.load(table(["12", "'-3", "-"], "jsonl", first=2))
         self.load(table(["many"], first=5), "--rename", "x=x:string")
         self.assertEqual(self.values(), [5, 12, -3, None, "many"])
@@ -198,7 +197,7 @@ class Directions(ValuesCase):
         }.items():
             for _ in self.graphs({name: text}):
                 self.assertTrue(self.is_undirected(), name)
-                self.load({name: text}, *REFRESH)
+                self.load({name: text}, *REFRESH, "--yes")
                 self.assertTrue(self.is_undirected(), name)
 
     def test_an_edge_type_takes_one_direction(self) -> None:

@@ -313,11 +313,12 @@ class Statements(WireCase):
             self.connect().run(text)
 
     def test_a_minimum_severity_leaves_out_the_warnings(self):
-        client, text = self.connect(), "MATCH (p:Person)-[:Knows]->(:Cell) RETURN id(p)"
-        no_data, warning = client.run(text).summary["statuses"]
-        self.assertEqual((no_data["gql_status"], warning["description"][:7]), ("02000", "line 1,"))
+        client, text = self.connect(), "CREATE INDEX IF NOT EXISTS FOR (p:Person) ON (p.age)"
+        client.run(text)
+        *others, warning = client.run(text).summary["statuses"]
+        self.assertIn("[note: already_declared]", warning["description"])
         self.assertEqual(client.run(text, notifications_minimum_severity="OFF").summary["statuses"],
-                         [no_data])
+                         others)
 
 
 if __name__ == "__main__":

@@ -170,7 +170,8 @@ class Model(SummaryCase):
             latest = rows[name]
             for each in itertools.takewhile(lambda each: name in each, later):
                 latest = each[name]
-            return actor == "all" or rows[name][1] % 2 == latest[1] % 2 == 0
+            newest = next(each[name] for each in reversed([rows, *later]) if name in each)
+            return actor == "all" or rows[name][1] % 2 == latest[1] % 2 == newest[1] % 2 == 0
         return {name: row for name, row in rows.items()
                 if all(map(is_shown, row[2:] if row[0] == "Knows" else [name]))}
 

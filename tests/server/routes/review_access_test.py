@@ -169,8 +169,9 @@ class RowRules(ReviewCase):
                      "MATCH (d) CALL history.changes(d) YIELD before, after RETURN before, after"):
             self.assertIn(CANARY, str(self.ask("admin", "query", query=text, branch=branch)), text)
             self.assertTrue(self.ask("restricted", "query", query=text, branch=branch)["rows"])
-        rows = self.ask("restricted", "blame", node=["Doc", "given"], branch=branch)["rows"]
-        self.assertNotIn(base, [row["commit"] for row in rows])  # the row was hidden there
+        if branch == "main":  # until the merge, main hides this row
+            rows = self.ask("restricted", "blame", node=["Doc", "given"], branch=branch)["rows"]
+            self.assertNotIn(base, [row["commit"] for row in rows])  # the row was hidden there
         for row in ({"node": ["Doc", "taken"]}, {"edge": ["Cites", "link"]}):
             self.ask("admin", "blame", branch=branch, **row)
             self.assertEqual(self.attempt("restricted", "blame", branch=branch, **row).status, 404)

@@ -229,7 +229,7 @@ class Schemaless(AnyGraph):
         self.assertEqual(self.rows("MATCH (m:Memo) RETURN m.text", snapshot="main~1"), [])
 
     def test_a_row_that_is_hidden_after_a_conversion_is_hidden_before_it(self) -> None:
-        self.run_as("lead", "schema apply", "--schema", self.write_file(
+        self.run_as("lead", "schema apply", "--convert", "--yes", "--schema", self.write_file(
             "s.pg", SCHEMA.replace(" @key", "")))
         self.assertEqual(self.everywhere(), {"ab"})
         self.mark("a")

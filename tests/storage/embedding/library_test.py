@@ -69,6 +69,7 @@ class Library(EndpointCase):
         self.assert_embedded(a="z!")
 
     def test_another_writer_commits_while_a_load_fetches(self):
+        self.call("apply first")  # the first vector changes the schema, which records its model
         pause = self.begin("load " + jsonl(doc("b", "y")).strip())
         self.call("apply z")
         self.finish(pause)

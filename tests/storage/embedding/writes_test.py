@@ -88,7 +88,7 @@ class Backfill(EndpointCase):
         report = self.json("embed --rows-per-commit 1")
         self.assertEqual(report, {"nodes_updated": 2, "commits": 2, "commit": self.commits()[0]})
         self.assertEqual(self.json("embed")["commits"], 0)
-        self.assertEqual((self.sent(), self.vectors()["b"]), (["x"], own))
+        self.assertEqual((set(self.sent()), self.vectors()["b"]), ({"x"}, own))
         self.assertEqual(self.json("embed --all")["nodes_updated"], 2)
         self.assert_embedded(a="x", b="y", c=None, d=None, e="x")
         self.verify()

@@ -84,8 +84,8 @@ class FullCache(GraphCase):
         self.assert_scans([*range(TABLES), 0])
 
     def test_a_query_that_cannot_fit_names_the_cache_and_the_next_ones_work(self):
-        run = self.shell()
-        self.assertRegex(run(scan(*range(TABLES))), r"(?s)no_space.*BRAID_CACHE_DIR")
+        self.assertRegex(self.shell()(scan(*range(TABLES))), r"(?s)no_space.*BRAID_CACHE_DIR")
+        run = self.shell()  # a shell that reads a pipe ends at its first error
         for n in reversed(range(TABLES)):
             self.assertIn(str(ROWS * BODY), run(scan(n)), n)
 

@@ -177,7 +177,12 @@ std::string export_text(const Schema& schema, const Graph& graph) {
     const Type& type = schema[index];
     for (const auto& [id, row] : graph[index]) {
       Fields data(true);
-      if (type.key.empty()) data.add("id", quoted(id));
+      // A node also has its id unless the members of its key are in the order of their names.
+      const auto name_of = [&](std::size_t member) { return type.properties[member].name; };
+      std::vector<std::size_t> key(type.key.begin(), type.key.end());
+      std::ranges::sort(key);
+      if (key.empty() || (!type.is_edge && !std::ranges::is_sorted(key, {}, name_of)))
+        data.add("id", quoted(id));
       for (std::size_t i = 0; i < row.cells.size(); ++i) {
         if (!is_null(row.cells[i])) data.add(type.properties[i].name, text_of(row.cells[i]));
       }

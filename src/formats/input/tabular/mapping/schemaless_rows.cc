@@ -390,9 +390,11 @@ class SchemalessRows {
     profile.add(cell, field, columns_[column], row_.line);
     if (profile.is_blank()) return read_as(column, usual.value_or(profile.type()), out);
     const columnar::PropertyType own = profile.type();
-    // A comparison takes text as a date in such a column, so it could not find the text itself.
-    const bool has_times = table_.planned.contains(column) && !columnar::is_numeric(usual->kind);
-    if (own == columnar::PropertyType() && (is_amount || has_times)) return misplaced_text(column);
+    // Other text may stand beside numbers, but a number that cannot be read must not become text.
+    const bool is_misplaced = table_.planned.contains(column) &&
+                              (!columnar::is_numeric(usual->kind) || looks_like_number(text));
+    if (own == columnar::PropertyType() && (is_amount || is_misplaced))
+      return misplaced_text(column);
     const bool is_consistent =
         usual && (*usual == own || cell.text.starts_with('[') ||
                   (columnar::is_numeric(usual->kind) && columnar::is_numeric(own.kind)));
