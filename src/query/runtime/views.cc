@@ -119,8 +119,32 @@ std::shared_ptr<ImageViews> Views::of_image(const ImageKey& key) {
 void Views::note_failure(const Error& error) {
   // The views keep the error of a column that could not be downloaded, too.
   if (error.code() != ErrorCode::corrupt && error.detail("batch") == nullptr) return;
+  std::vector<std::weak_ptr<ImageViews>> known;
+  {
+    const env::Lock lock(mutex_);
+    for (const auto& [key, image] : images_) known.push_back(image);
+  }
   cache_.clear();
   forget_images();
+  for (const std::weak_ptr<ImageViews>& each : known) {
+    if (const std::shared_ptr<ImageViews> in_use = each.lock()) in_use->release_idle();
+  }
+}
+
+void ImageViews::release_idle() {
+  // A statement keeps each view by whose numbers it has read, and a topology keeps its rows.
+  const auto release = [](auto& visible, auto& whole) {
+    const int own = visible == whole ? 2 : 1;
+    if (visible.use_count() > own || whole.use_count() > own) return;
+    visible.reset();
+    whole.reset();
+  };
+  const env::Lock lock(mutex_);
+  for (auto& [table, views] : tables_) release(views.topology, views.all_edges);
+  for (auto& [table, views] : tables_) {
+    if (views.topology == nullptr && views.all_edges == nullptr)
+      release(views.rows, views.all_rows);
+  }
 }
 
 std::uint64_t Views::made() const {

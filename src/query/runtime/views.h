@@ -83,6 +83,9 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   bool make_beside(TableId table, const table::Image& image,
                    const std::shared_ptr<const void>& keeps_image) BRAID_EXCLUDES(mutex_);
 
+  /// Forgets the views that no statement is using, so that their files can be closed.
+  void release_idle() BRAID_EXCLUDES(mutex_);
+
   /// The tables for which are_many() would have called make_beside(), but could not keep the image.
   std::vector<TableId> overdue() BRAID_EXCLUDES(mutex_);
 

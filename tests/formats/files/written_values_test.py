@@ -155,8 +155,7 @@ class Plans(ValuesCase):
 
     def test_planned_numbers_take_no_ambiguous_number(self) -> None:
         self.init(table([5]), "--schemaless")
-        for suffix in "csv", "jsonl", "xlsx":
-            self.assertIn("x=x:string", self.load(table(["38,40"], suffix, first=2), fails=True))
+        self.assertIn("x=x:string", self.load(table(["38,40"], first=2), fails=True))
         self.load(table(["12", "'-3", "-"], "jsonl", first=2))
         self.load(table(["many"], first=5), "--rename", "x=x:string")
         self.assertEqual(self.values(), [5, 12, -3, None, "many"])

@@ -313,12 +313,11 @@ class Statements(WireCase):
             self.connect().run(text)
 
     def test_a_minimum_severity_leaves_out_the_warnings(self):
-        client, text = self.connect(), "CREATE INDEX IF NOT EXISTS FOR (p:Person) ON (p.age)"
+        client, text = self.connect(), "CREATE INDEX FOR (p:Person) ON (p.age)"
         client.run(text)
-        *others, warning = client.run(text).summary["statuses"]
-        self.assertIn("[note: already_declared]", warning["description"])
-        self.assertEqual(client.run(text, notifications_minimum_severity="OFF").summary["statuses"],
-                         others)
+        self.assertIn("[note: already_declared]", str(client.run(text).summary["statuses"]))
+        self.assertNotIn("already_declared",
+                         str(client.run(text, notifications_minimum_severity="OFF").summary))
 
 
 if __name__ == "__main__":

@@ -84,8 +84,9 @@ class FullCache(GraphCase):
         self.assert_scans([*range(TABLES), 0])
 
     def test_a_query_that_cannot_fit_names_the_cache_and_the_next_ones_work(self):
-        self.assertRegex(self.shell()(scan(*range(TABLES))), r"(?s)no_space.*BRAID_CACHE_DIR")
-        run = self.shell()  # a shell that reads a pipe ends at its first error
+        self.assertRegex(self.start("query -e", scan(*range(TABLES))).stderr.decode(),
+                         r"(?s)no_space.*BRAID_CACHE_DIR")
+        run = self.shell()
         for n in reversed(range(TABLES)):
             self.assertIn(str(ROWS * BODY), run(scan(n)), n)
 

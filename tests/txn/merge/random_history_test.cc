@@ -343,7 +343,7 @@ class History {
     log(fmt::format("merge {}@{} base {} strategy {}", source, theirs, base,
                     static_cast<int>(options.strategy)));
     const auto result = handle_of(*core_).merge(source, options);
-    if (!result && text_of(result).find("was replaced") != std::string::npos) return;
+    if (!result && text_of(result).find("cannot be checked") != std::string::npos) return;
     ASSERT_GOOD(result);
     EXPECT_EQ(result->base, commits_[base].id);
     const bool is_up_to_date = base == theirs || (commits_[theirs].is_fast_forward &&
@@ -371,8 +371,8 @@ class History {
     log(fmt::format("revert {} strategy {} and restore", index,
                     static_cast<int>(options.strategy)));
     const auto undone = graph.revert(commits_[index].id.to_string(), options);
-    const bool crosses_schema =
-        !undone && text_of(undone).find("was replaced") != std::string::npos;
+    const bool crosses_schema = !undone && code_of(undone) == ErrorCode::unsupported &&
+                                text_of(undone).find(" properties") != std::string::npos;
     ASSERT_TRUE(undone || crosses_schema ||
                 (is_cleaned_ && code_of(undone) == ErrorCode::history_reclaimed))
         << text_of(undone);
