@@ -21,7 +21,8 @@ GRAPHS = [packed for packed in sorted(HERE.glob("v*/**/*.tar.gz")) if is_graph(p
 
 class Upgrade(StoredGraph):
     def files(self):
-        return {path: path.read_bytes() for path in (self.folder / "g").rglob("*") if path.is_file()}
+        return {path: path.read_bytes() for path in (self.folder / "g").rglob("*")
+                if path.is_file()}
 
     def test_each_format_has_a_graph(self):
         found = {int(packed.relative_to(HERE).parts[0][1:]) for packed in GRAPHS}

@@ -46,6 +46,6 @@ def write(_product: Product) -> str:
         page.heading(2, title)
         page.add(table(["Code", "Class", "Meaning", "Option"], (
             [code(row.code), _CLASSES[row.kind],
-             row.summary + (f" Its category over Bolt is `{row.category}`." if row.category else ""),
+             row.summary + f" Its category over Bolt is `{row.category}`." * bool(row.category),
              code("--" + row.option.replace("_", "-")) if row.option else ""] for row in rows)))
     return page.text()

@@ -56,9 +56,8 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   BRAID_ASSIGN(run->compiled_, queries_of(core).compile(query, snapshot.catalog()));
   const CompiledQuery& compiled = *run->compiled_;
   Mode mode = compiled.statement().mode;
-  if (mode == Mode::run && options.mode != QueryOptions::Mode::kRun) {
+  if (mode == Mode::run && options.mode != QueryOptions::Mode::kRun)
     mode = options.mode == QueryOptions::Mode::kExplain ? Mode::explain : Mode::profile;
-  }
   if (compiled.writes() && (mode != Mode::explain || compiled.gq_mutation() != nullptr)) {
     return Error(ErrorCode::bad_request, "this query changes the graph; run it as a mutation")
         .with("method", "mutate");
@@ -78,8 +77,8 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
     run->unanswered_.emplace(Unanswered{snapshot, request.parameters, options.cancellation});
   if (mode == Mode::explain) {
     run->note_first_rows({});
-    const schema::Schema& types = source.image.schema();
-    auto steps = algebra::plan_steps(*run->plan_, types, source.image.is_restricted());
+    const table::Image& image = source.image;
+    auto steps = algebra::plan_steps(*run->plan_, image.schema(), image.is_restricted());
     run->result_ = plan_result(steps);
     run->result_.plan = std::move(steps);
     return run;

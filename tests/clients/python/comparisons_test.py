@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A write is refused if one of its comparisons can never match, and a time equals what it stored."""
+"""A write is refused if a comparison can never match, and a time equals what it stored."""
 
 import datetime
 import unittest

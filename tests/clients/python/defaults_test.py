@@ -26,7 +26,8 @@ class CommandsOnViews(FolderCase):
     def test_a_command_uses_the_branch_of_its_view_unless_it_names_one(self):
         self.assertEqual(self.counts("main", "draft"), [1, 2])
         self.assertEqual(self.draft.command("query", query=COUNT)["rows"], [{"n": 2}])
-        self.assertEqual(self.draft.command("query", query=COUNT, branch="main")["rows"], [{"n": 1}])
+        self.assertEqual(self.draft.command("query", query=COUNT, branch="main")["rows"],
+                         [{"n": 1}])
 
     def test_a_merge_a_branch_and_a_tag_start_from_the_view(self):
         self.draft.command("branch create", name="next")

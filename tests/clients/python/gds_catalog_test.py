@@ -216,7 +216,8 @@ class Lifetime(GdsCase):
             text = "UNWIND range(1, 40000) AS i RETURN gds.graph.project($name, i, i + 1)"
             listed = "CALL gds.graph.list() YIELD username, graphName"
             with braid.serve(sys.argv[1]) as server:
-                greedy, modest = (braid.connect(server.url + "/graphs/g", token=server.auth(name)[1])
+                greedy, modest = (braid.connect(server.url + "/graphs/g",
+                                                token=server.auth(name)[1])
                                   for name in ("greedy", "modest"))
                 try:
                     for count in range(500):

@@ -157,7 +157,8 @@ class Equations(GdsCase):
             self.assertCountEqual(self.rows(
                 """MATCH (s:N {k: 2}) CALL gds.allShortestPaths.dijkstra.stream('g',
                      {sourceNode: s, relationshipWeightProperty: 'w'}) YIELD totalCost, path
-                   RETURN totalCost, nodes(path), [r IN relationships(path) | r.cost]"""), self.rows(
+                   RETURN totalCost, nodes(path),
+                          [r IN relationships(path) | r.cost]"""), self.rows(
                 """MATCH (s:N {k: 2}) CALL algo.shortestPaths(s, {weight: 'w'}) YIELD distance, path
                    RETURN distance, nodes(path), [r IN relationships(path) | r.w]"""))
 

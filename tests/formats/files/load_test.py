@@ -113,7 +113,8 @@ class Inputs(LoadCase):
         self.assertTrue(any(digest in path.read_bytes() for path in self.graph.glob("log/*.seg")))
 
     def test_warning_is_given_once_with_its_first_line(self):
-        rows = jsonl(*(node(f"p{i}", note="n" * 9000, seen="2024-03-05T12:00:00.0001Z" if i >= 40 else None)
+        rows = jsonl(*(node(f"p{i}", note="n" * 9000,
+                            seen="2024-03-05T12:00:00.0001Z" if i >= 40 else None)
                        for i in range(100)))
         [warning] = lines_of(self.start("load --data - --dry-run --json", data=rows).stderr)
         self.assertEqual((warning["line"], warning["column"]), (41, "seen"))

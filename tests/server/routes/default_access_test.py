@@ -107,7 +107,8 @@ class DefaultAccess(ServerCase):
                 peer.sendall(self.raw_request("mutate", DELETE))
         finally:
             self.server.process.send_signal(signal.SIGCONT)
-        [event] = self.wait_until(lambda: [each for each in self.server.events() if "status" in each])
+        [event] = self.wait_until(
+            lambda: [each for each in self.server.events() if "status" in each])
         self.assertEqual(event["code"], "denied")
         self.assertEqual(self.notes(), 1)
 
@@ -125,7 +126,8 @@ class DefaultAccess(ServerCase):
                 self.server.stop()
 
     def test_anonymous_opens_no_address_beyond_loopback(self) -> None:
-        done = self.run_program([BRAID, "serve", self.graph, "--anonymous", "--listen", "0.0.0.0:0"])
+        done = self.run_program(
+            [BRAID, "serve", self.graph, "--anonymous", "--listen", "0.0.0.0:0"])
         self.assertEqual(done.returncode, 1)
         self.assertIn(b"needs authentication", done.stderr)
 

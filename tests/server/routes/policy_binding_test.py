@@ -196,7 +196,8 @@ class Slips(PolicyCase):
             self.open_graph()
             self.launch(row_rules=own_rows(**fields))
             self.assertEqual(self.slugs(graph="open"), [])
-            self.post("mutate", {"lang": "cypher", "query": "CREATE (:Note {slug: 's', owner: 'b'})"},
+            self.post("mutate", {"lang": "cypher",
+                                 "query": "CREATE (:Note {slug: 's', owner: 'b'})"},
                       token="token-lead")
             self.assertEqual((self.slugs(graph="open"), self.slugs("lead", "open")), (503, ["s"]))
             self.wait_until(lambda: "misses" in "".join(self.logged("policy_invalid")))

@@ -21,7 +21,7 @@ class DocsCase(ServerCase):
     def setUp(self) -> None:
         super().setUp()
         self.graph = self.folder / "docs"
-        kind = ["--schema", self.write_file("s.pg", self.schema)] if self.schema else ["--schemaless"]
+        kind = ["--schema", self.write_file("s.pg", self.schema or "schemaless")]
         self.assertEqual(self.run_program([BRAID, "init", self.graph, *kind]).returncode, 0)
         self.launch()
         self.write("CREATE (:Doc {name: 'a', text: 'marmalade', secret: false})"
@@ -159,7 +159,8 @@ class AnyGraph(DocsCase):
         ids = [row["id"] for row in first["rows"] if row["after"].get("name") != "b"]
         self.write("MATCH (d:Doc {name: 'a'}) SET d.text = 'marmalade again'")
         self.mark("a")
-        commits = map(json.loads, self.run_as("clerk", "feed", "--cursor", first["cursor"]).splitlines())
+        commits = map(json.loads,
+                      self.run_as("clerk", "feed", "--cursor", first["cursor"]).splitlines())
         self.assertEqual(
             [[(row["change"], row["id"], row["before"], row.get("to")) for row in commit["rows"]]
              for commit in commits], [[], [("deleted", each, None, None) for each in ids]])

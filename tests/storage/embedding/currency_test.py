@@ -149,7 +149,8 @@ class Kind:
         tea = vector_of("tea")
         calls = ["search.vector('Doc', 'v', 'tea', {limit: 1})",
                  f"search.vector('Doc', 'v', {tea}, {{limit: 1}})",
-                 "search.vector('Doc', 'v', 'tea', {limit: 1, among: COLLECT { MATCH (d) RETURN d }})",
+                 "search.vector('Doc', 'v', 'tea', "
+                 "{limit: 1, among: COLLECT { MATCH (d) RETURN d }})",
                  "search.hybrid('Doc', 'text', 'absent', 'v', 'tea', {limit: 1})",
                  f"db.index.vector.queryNodes('meaning', 1, {tea})"]
         for is_flushed in False, True:

@@ -186,7 +186,8 @@ class Kind:
         self.assert_models(a="one", b="one")
 
     def test_schema_with_another_source_or_model_clears_the_vectors(self):
-        for schema in self.schema.replace('("text', '("title').replace("(text", "(title"), self.declared:
+        retitled = self.schema.replace('("text', '("title').replace("(text", "(title")
+        for schema in retitled, self.declared:
             self.create(self.schema, rows=())
             self.configure(model="one")
             self.load([row("a", "a")])

@@ -114,7 +114,8 @@ class Providers(EndpointCase):
                 self.create(SCHEMA, rows=())
                 self.load_without_vectors(*(doc(name, text) for name, text in texts.items()))
                 self.configure(url=url)
-                self.assertEqual(self.refused("bad_request", "embed")["details"]["rows_refused"], "2")
+                self.assertEqual(self.refused("bad_request", "embed")["details"]["rows_refused"],
+                                 "2")
                 self.assert_embedded(**texts | {"b": None, "c": None})
 
     def test_truncation_field_is_dropped_only_if_it_is_unknown(self):

@@ -16,11 +16,10 @@ Error lacks_last_commits(const Error& cause) {
                is_stalled ? "the latest commits cannot be read, because their writer is stalled"
                           : "the latest commits cannot be read, because recovery has failed")
       .with("cause", to_string(cause))
-      .with(
-          "remedy",
-          is_stalled
-              ? "try again when the writer has continued or exited"
-              : "run \"<@optimize>\" as a user who can write to the graph, or read a copy of its directory"_refs);
+      .with("remedy", is_stalled
+                          ? "try again when the writer has continued or exited"
+                          : "run \"<@optimize>\" as a user who can write to the graph, or read a "
+                            "copy of its directory"_refs);
 }
 
 }  // namespace

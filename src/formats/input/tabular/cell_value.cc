@@ -44,11 +44,6 @@ bool has_type_mark(const PropertyType& type, std::string_view mark) {
          type.enum_values.front() == mark;
 }
 
-bool is_bare_number(std::string_view text) {
-  return text.find_first_of("123456789") != std::string_view::npos &&
-         (plain_number(text, '.') || plain_number(text, ','));
-}
-
 Refusal other_unit(const std::string& found) {
   return {.message = "found " + found,
           .remedy =

@@ -103,6 +103,11 @@ bool is_missing_word(std::string_view text) {
          base::is_one_of(text, {"null", "na", "n/a", "#n/a", "<na>", "none", "nan", "nat", "\\n"});
 }
 
+bool is_bare_number(std::string_view text) {
+  return text.find_first_of("123456789") != std::string_view::npos &&
+         (plain_number(text, '.') || plain_number(text, ','));
+}
+
 bool marks_missing_value(std::string_view text) {
   if (text.empty() || base::is_digit(text.back())) return false;
   if (text.front() == '#' && text.size() > 4) {

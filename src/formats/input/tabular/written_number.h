@@ -17,6 +17,9 @@ std::optional<std::string> plain_number(std::string_view text, char decimal_mark
 bool loses_digits(std::string_view text, double number);
 bool loses_digits(std::string_view text, float number);
 
+/// Whether the text is a number other than 0, without a unit.
+bool is_bare_number(std::string_view text);
+
 /// Whether programs write `text` for a missing value, such as NA or NULL.
 bool is_missing_word(std::string_view text);
 /// The same, or a mark such as - or #DIV/0! that spreadsheets and people write among numbers.

@@ -43,9 +43,9 @@ Error with_refused_node(const Error& error, const schema::NodeType& type,
                                               rows.id(asked[std::stoull(*index)]));
   if (error.reason() != ErrorReason::kTextRefused) return named;
   return base::without_detail(named, "remedy")
-      .with(
-          "remedy",
-          "shorten this text, or specify <partial> to search only the nodes that have a vector"_refs);
+      .with("remedy",
+            "shorten this text, or specify <partial> to search only the nodes that "
+            "have a vector"_refs);
 }
 
 }  // namespace
