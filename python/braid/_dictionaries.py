@@ -80,7 +80,7 @@ def _as_records(rows: list[Options], fields: Options) -> Iterable[Options]:
 
 
 def would_pass_for_records(rows: list[Options]) -> bool:
-    """Whether a table has only columns such as `id` and `type`. Records take no type from a name."""
+    """Whether a table has only columns such as `id` and `type`, whose rows name their types."""
     return bool(rows) and rows[0].keys() <= _RECORD_MEMBERS - {"data"}
 
 

@@ -43,7 +43,8 @@ def _warnings_in(notices: Iterable[str]) -> Iterator[str]:
                 members = json.loads(notice)
                 text = members.get("message", members["warning"])
                 is_of_load = "kind" in members
-                yield _wording.labelled(text, members["kind"], members["class"]) if is_of_load else text
+                yield (_wording.labelled(text, members["kind"], members["class"]) if is_of_load
+                       else text)
 
 
 def _with_text_ids(fields: Options) -> Options:

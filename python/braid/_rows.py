@@ -114,7 +114,8 @@ class _UnavailableTable:
     def __getattr__(self, name: str) -> Any:
         if name.startswith("__"):
             raise AttributeError(name)
-        raise GoneError(self.warning.partition(": ")[2].rpartition(" [")[0], reason="rows_unavailable")
+        raise GoneError(self.warning.partition(": ")[2].rpartition(" [")[0],
+                        reason="rows_unavailable")
 
 
 class Rows(Sequence[Row]):

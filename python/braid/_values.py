@@ -317,7 +317,7 @@ def _is_from_frame(value: Any, depth: int = 0) -> bool:
             _is_from_frame(each, depth + 1) for each in value.values())
     return kind.__module__ != "builtins" and (
         kind.__module__.startswith(("pandas", "polars", "pyarrow"))
-        or _frame_library(kind) not in (None, "braid"))
+        or _frame_library(value.__class__) not in (None, "braid"))
 
 
 def with_notation(params: Any, lang: str) -> Any:

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/warnings.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/input_options.h"
@@ -24,7 +25,8 @@ Error with_warnings(Error error, std::span<const LoadWarning> warnings) {
   for (const LoadWarning& each : warnings.first(std::min(warnings.size(), kWarningsMax))) {
     std::string text = each.file.empty() ? "" : fmt::format("\"{}\": ", each.file);
     if (!each.column.empty()) text += fmt::format("column \"{}\": ", each.column);
-    error = error.with("warning", well_formed(text) + each.marked);
+    error = error.with("warning", well_formed(text) + each.marked +
+                                      base::warning_label(each.warning_class, each.kind));
   }
   return error;
 }

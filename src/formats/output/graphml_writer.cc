@@ -15,6 +15,7 @@
 #include "formats/output/buffered_sink.h"
 #include "formats/output/field_text.h"
 #include "formats/output/writers.h"
+#include "storage/schema/load_declaration.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::output {
@@ -143,7 +144,8 @@ class GraphmlWriter {
         out_.append("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
                     "<graphml xmlns=\"http://graphml.graphdrawing.org/xmlns\">\n"));
     BRAID_TRY(write_rows(&GraphmlWriter::append_new_keys));
-    BRAID_TRY(out_.append("<graph edgedefault=\"directed\">\n"));
+    BRAID_TRY(out_.append(fmt::format("<graph edgedefault=\"{}directed\">\n",
+                                      is_undirected_.value_or(false) ? "un" : "")));
     BRAID_TRY(write_rows(&GraphmlWriter::append_element));
     BRAID_TRY(out_.append("</graph>\n</graphml>\n"));
     return out_.flush();
@@ -200,6 +202,10 @@ class GraphmlWriter {
 
   Status append_new_keys(const Element& element) {
     const bool is_edge = element.edge != nullptr;
+    if (is_edge && is_undirected_.value_or(true)) {
+      is_undirected_ = schema::is_undirected(
+          image_.schema(), table::shown_type_name(element.rows.type(), element.row));
+    }
     for (const GraphmlAttribute& each : graphml_attributes(element.rows, element.row)) {
       if (!is_lossy_ && !(is_xml_text(each.name) && is_xml_text(each.text))) {
         return Error(ErrorCode::unsupported,
@@ -279,6 +285,8 @@ class GraphmlWriter {
   const table::Image& image_;
   const std::vector<std::string>& types_;
   bool is_lossy_;
+  /// Whether the plan has the types of all edges as undirected. It is unset without an edge.
+  std::optional<bool> is_undirected_;
   BufferedSink out_;
   std::vector<ExportTable> tables_;
   std::unordered_set<std::string> endpoints_;

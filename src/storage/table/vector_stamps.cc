@@ -44,7 +44,7 @@ void VectorStamps::add(std::string_view lines) {
     const std::size_t colon = line.find(':');
     std::uint64_t hash = 0;
     if (colon == std::string_view::npos ||
-        std::from_chars(line.data(), line.data() + colon, hash, 16).ptr != line.data() + colon)
+        std::from_chars(line.begin(), &line[colon], hash, 16).ptr != &line[colon])
       continue;
     const std::string model(line.substr(colon + 1));
     if (model.find('\0') != std::string::npos ||

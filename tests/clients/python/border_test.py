@@ -9,7 +9,6 @@ import math
 import random
 import unittest
 import uuid
-import warnings
 import zoneinfo
 from decimal import Decimal
 

@@ -24,6 +24,8 @@ GIVEN = {"id": "2", "ids": ["2"], "map": {"id": "2"}, "rows": [{"id": "2"}], "wo
 NEVER = [
     "MATCH (o:Order) WHERE NOT o.id IN ['2'] DETACH DELETE o",
     "MATCH (o:Order) WHERE NOT o.id IN $ids DETACH DELETE o",
+    "MATCH (o:Order) WHERE NOT o.id IN [1] + $ids DETACH DELETE o",
+    "UNWIND [1, '2'] AS id MERGE (o:Order {id: id})",
     "MATCH (o:Order) WHERE o.id <> $id DETACH DELETE o",
     "MATCH (o:Order) WHERE $map.id <> o.id DETACH DELETE o",
     "MATCH (o:Order) WHERE o.id > $id DETACH DELETE o",

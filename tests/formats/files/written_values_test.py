@@ -153,6 +153,13 @@ class Plans(ValuesCase):
                 self.assertIn("plain numbers",
                               self.load(table(["15%"], first=2), *options, fails=True))
 
+    def test_planned_dates_take_no_time_of_day(self) -> None:
+        self.init(table(["2024-01-05"]), "--schemaless")
+        later = table(["2024-01-03T23:30:00Z"], first=2)
+        self.assertIn("--truncate-times", self.load(later, fails=True))
+        self.load(later, "--truncate-times")
+        self.assertEqual(self.rows("MATCH (n) WHERE n.x < '2024-02-01' RETURN count(*)"), "2")
+
     def test_planned_numbers_take_no_ambiguous_number(self) -> None:
         self.init(table([5]), "--schemaless")
         self.assertIn("x=x:string", self.load(table(["38,40"], first=2), fails=True))
@@ -183,6 +190,13 @@ class Plans(ValuesCase):
 class Directions(ValuesCase):
     def is_undirected(self) -> bool:
         return "undirected" in self.schema()
+
+    def test_an_export_to_graphml_stays_undirected(self) -> None:
+        for _ in self.graphs({"a.graphml": STAR.format("undirected", hub="a")}):
+            exported = self.run_braid("export", "g", "--format", "graphml")
+            self.assertIn('edgedefault="undirected"', exported)
+        self.plain({"copy.graphml": exported})
+        self.assertTrue(self.is_undirected())
 
     def test_every_load_of_an_undirected_file_records_it(self) -> None:
         for name, text in {

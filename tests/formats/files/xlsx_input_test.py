@@ -7,8 +7,9 @@ from xml.sax.saxutils import quoteattr
 
 from table_set_case import TableSetCase
 
+DOLLARS, EUROS = '"$"#,##0.00', "[$€-407]#,##0.00"
 FORMATS = ["General", 14, "[$-409]d/m/yy\\ h:mm;@", "h:mm AM/PM", "[h]:mm", "00000", '"A-"000',
-           '[Red]0.0 "days"', "0%"]
+           '[Red]0.0 "days"', "0%", DOLLARS, EUROS]
 
 
 def styled(number, code):
@@ -56,6 +57,14 @@ def write_workbook(path, sheets, strings="", settings="", compression=zipfile.ZI
 class Xlsx(TableSetCase):
     def write(self, *rows, merged=(), **more):
         write_workbook(self.folder / "a.xlsx", {"t": sheet(*rows, merged=merged)}, **more)
+
+    def test_two_currencies_in_a_column_are_refused_unless_an_option_states_its_type(self):
+        self.write(["id", "price"], [1, styled(5, DOLLARS)], [2, styled(6, EUROS)])
+        self.create("schemaless", rows=None)
+        error = self.refused("type_error", "load --data a.xlsx")
+        self.assertIn("amounts in $ and in €", error["message"])
+        self.braid("load --data a.xlsx --rename price=price:double")
+        self.assertEqual(self.query("MATCH (n) RETURN sum(n.price)"), [(11,)])
 
     def test_sheets_are_tables(self):
         write_workbook(self.folder / "people.xlsx", {

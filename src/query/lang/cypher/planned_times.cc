@@ -80,8 +80,8 @@ Expression converted_times(std::string name, Expression value, Status& failure,
                            const Convert& convert) {
   if (value.kind == Expression::Kind::literal) {
     Result<Datum> converted = convert(value.value);
-    if (converted) value.value = *std::move(converted);
     if (!converted && failure) failure = converted.error();
+    if (converted) value.value = *std::move(converted);
     return value;
   }
   const auto compute = [convert](datum::Arguments arguments, std::size_t row, datum::Budget&) {

@@ -14,6 +14,8 @@ namespace {
 Problem type_problem(TypeSet wanted, TypeSet actual, TypeSet converted = 0) {
   const TypeSet comparable = wanted | converted | ((wanted & kNumber) != 0 ? kNumber : 0);
   if (wanted == 0 || actual == 0 || (comparable & actual) != 0) return std::nullopt;
+  if (wanted == kString && (actual & kInstant) != 0)
+    return algebra::mismatch_of(wanted, actual, "convert one side with toString() or date()");
   if (((wanted | actual) & ~kInstant) != 0) return algebra::mismatch_of(wanted, actual);
   return algebra::mismatch_of(wanted, actual,
                               "a Date is its midnight in UTC; take the day with date()");

@@ -114,6 +114,11 @@ Clash refused_clash(std::span<const Datum> lefts, std::span<const Datum> rights,
   return std::nullopt;
 }
 
+/// Whether the side has values of the statement, and the other those of stored rows.
+bool is_given(const ComparisonWatch& watch, std::size_t side) {
+  return watch.operands[side].origins.empty() && !watch.operands[1 - side].origins.empty();
+}
+
 /// Calls `is_last` with the property of the stored rows that have the labels, until it returns
 /// true. It may omit the rows that `by_value` does not find. The indexes of the label and of the
 /// property are read in turn, so the shorter one bounds the work.
@@ -178,20 +183,21 @@ void ComparisonChecks::add_samples(Site& site, std::size_t side, const Datum& va
   std::vector<Datum>& samples = site.sides[side].samples;
   for (const Datum& one :
        is_list&& value.is(Type::list) ? value.elements() : std::span(&value, 1)) {
-    if (site.is_settled) return;
+    if (site.is_settled && (!is_given(*site.watch, side) || samples.size() > kSamplesMax)) return;
     if (one.is_null() || (one.is(Type::list) && one.elements().empty()) ||
         std::ranges::any_of(samples, [&](const Datum& each) { return is_represented(one, each); }))
       continue;
     const Datum& added = samples.emplace_back(sample_of(one));
     const auto can_match = [&](const Datum& other) { return !clash_of(added, other, *site.watch); };
-    site.is_settled = samples.size() > kSamplesMax ||
+    site.is_settled = site.is_settled || samples.size() > kSamplesMax ||
                       std::ranges::any_of(site.sides[1 - side].samples, can_match);
   }
 }
 
 void ComparisonChecks::note(const Expression& operand, const Datum& value) {
   Site* const site = is_write_ && operand.watch->compares_types ? site_of(operand) : nullptr;
-  if (site == nullptr || site->is_settled) return;
+  if (site == nullptr || (site->is_settled && !is_given(*operand.watch, operand.watched_side)))
+    return;
   Side& side = site->sides[operand.watched_side];
   side.is_evaluated = true;
   if (value.is_identical(side.last)) return;
@@ -211,9 +217,10 @@ Status ComparisonChecks::note(const Expression& operand, const Column& values) {
   Side& side = site->sides[at];
   const bool may_be_created = watch.is_merge && at == 0 && !context_.graph.changes().empty();
   side.is_evaluated = side.is_evaluated || !may_be_created;
+  const bool samples_all = is_write_ && watch.compares_types && is_given(watch, at);
   Datum scratch;
   for (std::size_t row = 0; row < values.size(); ++row) {
-    if (site->is_settled && (!is_checked || side.has_passed)) break;
+    if (site->is_settled && !samples_all && (!is_checked || side.has_passed)) break;
     const Datum& value = borrow(values, row, scratch);
     if (value.is_null() || value.is_identical(side.last)) continue;
     if (is_checked && !side.has_passed) {
@@ -222,7 +229,8 @@ Status ComparisonChecks::note(const Expression& operand, const Column& values) {
       if (!passed && !side.failure) side.failure = passed.error();
       side.has_passed = passed && demand == WatchDemand::some_written;
     }
-    if (!may_be_created) add_samples(*site, at, value, at == 1 && watch.has_list);
+    if (!may_be_created && (samples_all || !site->is_settled))
+      add_samples(*site, at, value, at == 1 && watch.has_list);
     if (value.is(Type::list)) side.last = value;
     if (values.is_packed()) break;  // the others have the same type
   }
@@ -268,12 +276,38 @@ Status ComparisonChecks::add_matching_stored(Site& site, std::size_t side) {
   return Unit{};
 }
 
+Result<std::optional<Error>> ComparisonChecks::misspelt_member(const Site& site, std::size_t side) {
+  const std::vector<Datum>& samples = site.sides[side].samples;
+  const auto is_odd = [&](const Datum& each) {
+    return clash_of(each, samples[0], *site.watch).has_value();
+  };
+  if (!is_given(*site.watch, side) || std::ranges::none_of(samples, is_odd))
+    return std::optional<Error>();
+  for (const Datum& sample : samples) {
+    Site alone{site.watch};
+    alone.sides[side].samples = {sample};
+    BRAID_TRY(add_first_stored(alone, 1 - side));
+    const std::vector<Datum>& stored = alone.sides[1 - side].samples;
+    if (alone.is_settled || stored.empty() || !algebra::is_misspelt(stored[0], sample)) continue;
+    const functions::TypeSet held = functions::type_set(stored[0].type());
+    BRAID_TRY(add_matching_stored(alone, 1 - side));
+    if (alone.is_settled) continue;
+    return std::optional(algebra::never_matches(
+        algebra::mismatch_of(held, functions::type_set(sample.type())), site.watch->span));
+  }
+  return std::optional<Error>();
+}
+
 Result<std::optional<Error>> ComparisonChecks::fault_of(Site& site) {
   const std::optional<Error> none;
   const ComparisonWatch& watch = *site.watch;
   auto& [left, right] = site.sides;
   for (const Side& side : site.sides) {
     if (side.failure && !side.has_passed) return side.failure;
+  }
+  for (const std::size_t at : {0U, 1U}) {
+    BRAID_ASSIGN(std::optional<Error> misspelt, misspelt_member(site, at));
+    if (misspelt) return misspelt;
   }
   // An operand that was always null makes the result null, whatever the types are. One that was
   // never evaluated may have been looked up in an index.
@@ -295,8 +329,9 @@ Result<std::optional<Error>> ComparisonChecks::fault_of(Site& site) {
                          functions::type_set(clash->second.type()));
   if (watch.operands[0].origins.empty() && !watch.operands[1].origins.empty())
     std::swap(types.first, types.second);
+  const std::string_view remedy = watch.needs_texts ? "convert it with toString()" : "";
   return std::optional(
-      algebra::never_matches(algebra::mismatch_of(types.first, types.second), watch.span));
+      algebra::never_matches(algebra::mismatch_of(types.first, types.second, remedy), watch.span));
 }
 
 Status ComparisonChecks::finish() {

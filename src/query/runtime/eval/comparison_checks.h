@@ -59,6 +59,8 @@ class ComparisonChecks {
   Result<bool> add_first_stored(Site& site, std::size_t side);
   /// Looks for a stored value that settles the comparison.
   Status add_matching_stored(Site& site, std::size_t side);
+  /// Finds a given value such as '2' among others that match, where only integers are stored.
+  Result<std::optional<Error>> misspelt_member(const Site& site, std::size_t side);
   /// Why the comparison can never match, if that is so.
   Result<std::optional<Error>> fault_of(Site& site);
 

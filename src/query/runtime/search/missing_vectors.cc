@@ -39,8 +39,8 @@ Error with_refused_node(const Error& error, const schema::NodeType& type,
                         const std::vector<table::RowNumber>& asked) {
   const std::string* const index = error.detail("row");
   if (index == nullptr) return error;
-  const Error named = table::with_refused_row(base::without_detail(error, "row"), type, embed,
-                                              rows.id(asked[std::stoull(*index)]));
+  Error named = table::with_refused_row(base::without_detail(error, "row"), type, embed,
+                                        rows.id(asked[std::stoull(*index)]));
   if (error.reason() != ErrorReason::kTextRefused) return named;
   return base::without_detail(named, "remedy")
       .with("remedy",

@@ -140,7 +140,7 @@ Result<Datum> TypeKeeper::keep(const Given& given, Element element, std::string_
   Value model = declared != nullptr ? example_of(declared->type) : Value();
   if (!type.is_schemaless && !is_document && model.is_null()) return value;
   // The write reports a deleted row, and may replace a value that is too large to read.
-  const Result<Datum> stored = context_.graph.property(element, name);
+  Result<Datum> stored = context_.graph.property(element, name);
   if (!stored && stored.error().kind() == ErrorKind::kCorrupt) return stored;
   if (!stored) return value;
   const bool is_empty = stored->is_null() || (stored->is(Type::list) && stored->elements().empty());

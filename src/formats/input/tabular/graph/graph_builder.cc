@@ -440,11 +440,11 @@ Result<std::unique_ptr<TableSet>> GraphBuilder::finish(const char* suffix) {
   const bool has_all = is_empty() || !input_.options.table.empty();
   const bool is_type_unwanted =
       input_.is_inferred_with_others || (parts_[0].has_labels && !input_.is_schemaless.has_value());
-  // An export has each edge as it is stored, whatever its type.
+  // An export with directed and undirected types has each edge as it is stored.
   const bool is_export = traits_.layout == GraphTraits::Layout::kSchemalessExport ||
                          traits_.layout == GraphTraits::Layout::kTypedExport;
   std::optional<bool> is_undirected;
-  if (!is_export && (undirected_count() == 0 || undirected_count() == parts_[1].rows.row_count()))
+  if (undirected_count() == 0 ? !is_export : undirected_count() == parts_[1].rows.row_count())
     is_undirected = undirected_count() > 0;
   auto tables = std::make_unique<GraphTables>();
   if (has_all || parts_[0].rows.row_count() > 0)

@@ -343,8 +343,8 @@ void ColumnProfile::add_text(std::string_view text, const HeaderField& field, st
       candidate::declaring_option(field, "string"));
   if (is_date) {
     cause =
-        "has no century; to read dates, give the earliest possible year, as in "
-        "<years_from 1930>"_refs;
+        "has no century; to read dates, give the first load of this column the earliest possible "
+        "year, as in <years_from 1930>"_refs;
   } else if (is_number) {
     cause = fmt::format(
         "is not a plain number; to convert it, pass {}, and otherwise the same with :string",

@@ -255,13 +255,10 @@ class SchemalessRows {
         continue;
       if (object.names[count] != field.name) object.names[count] = field.name;
       Value& value = object.values[count++];
-      if (read_plain(column, value)) {
-        ++plain_count;
-      } else if (const Problem problem = read_property(column, value = Value())) {
+      const bool is_read = read_plain(column, value);
+      if (const Problem problem = is_read ? Problem() : read_property(column, value = Value()))
         return fault_at(column, *problem);
-      } else if (!columns_[column].is_partition && is_plain(cell, value)) {
-        ++plain_count;
-      }
+      if (is_read || (!columns_[column].is_partition && is_plain(cell, value))) ++plain_count;
       if (value.is<std::string>() || !units_.applies_to(cell) || names_.empty()) continue;
       const bool is_guess = field.declared.empty() && table_.planned.contains(column);
       if (const Problem problem =
@@ -395,6 +392,13 @@ class SchemalessRows {
                               (!columnar::is_numeric(usual->kind) || looks_like_number(text));
     if (own == columnar::PropertyType() && (is_amount || is_misplaced))
       return misplaced_text(column);
+    // An instant has no order with the dates of its column.
+    if (table_.planned.contains(column) && usual->kind == ScalarKind::date &&
+        own.kind == ScalarKind::date_time) {
+      return cell_problem("the column holds dates; this value has a time of day", "a date",
+                          "pass <truncate_times> to store its date, or load the column into a new "
+                          "property"_refs);
+    }
     const bool is_consistent =
         usual && (*usual == own || cell.text.starts_with('[') ||
                   (columnar::is_numeric(usual->kind) && columnar::is_numeric(own.kind)));

@@ -26,6 +26,8 @@ struct FormatSection {
   /// In lower case, without literal text.
   std::string symbols;
   std::string pattern;
+  /// What stands between `[$` and the locale.
+  std::string currency;
   bool has_elapsed_time = false;
   bool has_condition = false;
 };
@@ -50,6 +52,7 @@ FormatSection first_section(std::string_view code) {
     } else if (c == '[') {
       const std::string_view inner = take(code.find(']'), 1);
       out.has_elapsed_time |= base::is_one_of(inner, {"h", "hh", "m", "mm", "s", "ss"});
+      if (inner.starts_with('$')) out.currency = inner.substr(1, inner.find('-') - 1);
       out.has_condition |= inner.find_first_of("<>=") == 0;
     } else {
       out.symbols += base::to_lower(c);
@@ -57,6 +60,14 @@ FormatSection first_section(std::string_view code) {
     }
   }
   return out;
+}
+
+std::string currency_of(const FormatSection& section) {
+  if (!section.currency.empty()) return section.currency;
+  for (const char* const sign : {"$", "€", "£", "¥", "₹"}) {
+    if (section.pattern.find(sign) != std::string::npos) return sign;
+  }
+  return {};
 }
 
 std::string padded_text(std::int64_t number, std::string pattern) {
@@ -112,7 +123,7 @@ NumberFormat parse_number_format(std::string_view code) {
   }
   if (std::ranges::count(symbols, '0') < 2 ||
       symbols.find_first_not_of("0-() ") != std::string::npos)
-    return {};
+    return {.currency = currency_of(section)};
   if (!section.has_condition) return {FormatKind::kPadded, section.pattern};
   // Larger numbers have another pattern, so only the least number of digits is certain.
   const auto digits = static_cast<std::size_t>(std::ranges::count(symbols, '0'));

@@ -18,6 +18,8 @@ struct NumberFormat {
   Kind kind = Kind::kNumber;
   /// Of kPadded: the text to show, with a zero byte for each digit.
   std::string pattern = {};
+  /// The sign or code of the currency that a number is shown in; may be empty.
+  std::string currency = {};
 };
 
 NumberFormat built_in_format(std::uint32_t id);

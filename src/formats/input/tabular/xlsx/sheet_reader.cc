@@ -127,6 +127,10 @@ Status SheetReader::read_cell(const XmlEvent& element, std::uint32_t column, She
   BRAID_TRY(for_each_child(*xml_, 4, read_child));
   if (cell.value.is_null() && stored && (!stored->empty() || type == "str")) {
     cell.value = value_of(type, style.value_or(0), *stored);
+    if (type == "n" && style && *style < book_.styles.size()) {
+      const auto custom = book_.formats.find(book_.styles[*style]);
+      if (custom != book_.formats.end()) cell.currency = custom->second.currency;
+    }
     if (formula && book_.needs_calculation && stored == "0")
       cell.flaw = SheetCell::Flaw::kPlaceholder;
     if (may_be_rounded_integer(cell.value)) cell.flaw = SheetCell::Flaw::kRounded;

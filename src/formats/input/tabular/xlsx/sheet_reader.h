@@ -28,6 +28,8 @@ struct SheetCell {
   std::uint32_t column = 0;
   Value value = {};
   Flaw flaw = Flaw::kNone;
+  /// NumberFormat::currency of a number. It points into the workbook.
+  std::string_view currency = {};
 };
 
 struct SheetRow {

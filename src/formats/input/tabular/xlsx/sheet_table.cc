@@ -11,6 +11,7 @@
 #include "base/util/warnings.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/header.h"
+#include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/value_rows.h"
 #include "formats/input/tabular/xlsx/sheet_body.h"
@@ -151,6 +152,7 @@ class DataRows {
       }
       if (slot.is_unused) continue;
       if (slot.cell.flaw != SheetCell::Flaw::kNone) report_flaw(slot, row.number, out);
+      if (!slot.cell.currency.empty()) BRAID_TRY(check_currency(i, row.number));
       if (slot.cell.has_value() || out.fault) out.values[i] = slot.cell.value;
     }
     return true;
@@ -164,7 +166,24 @@ class DataRows {
     /// The latest cell, and the last row that it covers.
     SheetCell cell = {};
     std::uint32_t last_row = 0;
+    /// The currency of the first cell that has one.
+    std::string_view currency = {};
   };
+
+  /// The stored numbers would lack the formats that tell their currencies apart.
+  Status check_currency(std::size_t index, std::uint32_t row) {
+    Slot& slot = slots_[index];
+    if (slot.currency.empty()) slot.currency = slot.cell.currency;
+    if (slot.currency == slot.cell.currency || has_stated_type(slot.name, index, in_.input))
+      return Unit{};
+    return Error(ErrorCode::type_error, fmt::format("the column has amounts in {} and in {}",
+                                                    slot.currency, slot.cell.currency))
+        .with("file", in_.source_name)
+        .with("line", row)
+        .with("field", slot.name)
+        .with("remedy", "convert them to one currency, or store the bare numbers with " +
+                            retype_hint(slot.name, slot.name, "double"));
+  }
 
   void warn(base::WarningCode kind, std::uint32_t row, const std::string& column,
             std::string message) {

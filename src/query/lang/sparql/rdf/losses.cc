@@ -120,7 +120,7 @@ class LossSearch {
       if (has_own_properties(type, edge))
         return lost_in_export("the properties of an edge", type, edge);
       std::string line = DocumentWriter(RdfSyntax::kNQuads).add(quad);
-      BRAID_TRY(memory_.grow(sizeof line + line.size()));
+      BRAID_TRY(memory_.grow(sizeof(std::string) + line.size()));
       if (quads.insert(std::move(line)).second) return Unit{};
       return lost_in_export("parallel edges", type, edge);
     });
