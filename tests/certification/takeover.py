@@ -68,8 +68,9 @@ def judge_next_writer(arena, family, name):
     finally:
         for file in family.files:
             (arena.folder / f"{file}.{INPUT}").rename(arena.folder / file)
+    # This comes first, because a reader would recover the graph too.
+    demand(name == "finished" or not staged(arena), "takeover", f"files were left: {staged(arena)}")
     is_there = arena.look(family, arena.after(family))
     demand(is_there == (name == "finished"), "takeover", f"{name}, and there: {is_there}")
-    demand(is_there or not staged(arena), "takeover", f"files were left: {staged(arena)}")
     check_told(arena, ENDS[name])
     return arena.settle(family, landed=is_there)

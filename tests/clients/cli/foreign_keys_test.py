@@ -22,6 +22,7 @@ ALL = f"{SHOPS} {SALES} {KEYS} --skip-dangling"
 
 class Typed(GraphCase):
     schema = TYPED
+    target = ""
 
     def setUp(self):
         super().setUp()
@@ -75,8 +76,8 @@ class Typed(GraphCase):
     def test_a_bad_row_is_saved_once_and_gives_no_edge(self):
         self.write("sales", "id,shop\n11,1\n11,2\n12,1,extra\n13,2\n11,9\n")
         for branch, option in (("a", ""), ("b", "--skip-dangling")):
-            self.assertEqual(self.warnings(f"{SHOPS} {SALES} {KEYS} {option} --rejects bad.csv "
-                                           f"--branch {branch} --from main"), [3])
+            self.assertEqual(self.warnings(f"{SHOPS} {SALES} {KEYS} {self.target} {option} "
+                                           f"--rejects bad.csv --branch {branch} --from main"), [3])
             self.assertEqual(self.pairs(f"--branch {branch}"), [(11, 1), (13, 2)])
             self.assertCountEqual((self.folder / "bad.csv").read_text().split(),
                                   ["id,shop", "11,2", "12,1,extra", "11,9"])
@@ -101,7 +102,7 @@ class Typed(GraphCase):
     def test_a_key_of_a_rejected_node_dangles(self):
         self.write("shops.csv", "id\n1\n2,extra\n3\n4\n")
         self.write("sales", "id,shop\n11,1\n12,2\n")
-        dangling, rejected = self.warnings(f"{ALL} --rejects bad.csv")
+        dangling, rejected = self.warnings(f"{ALL} {self.target} --rejects bad.csv")
         self.assertRegex(dangling, '^1 row .*"2"')
         self.assertEqual((rejected, self.pairs()), (1, [(11, 1)]))
 
@@ -127,6 +128,7 @@ class Schemaless(Typed):
 @extended
 class SeveralTargetTypes(Typed):
     schema = TYPED.replace("-> Shop", "-> Shop, Sale -> Sale")
+    target = "--to-type Shop"  # a load needs it if a bad row has no readable id
 
 
 if __name__ == "__main__":

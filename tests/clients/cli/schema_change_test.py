@@ -232,7 +232,8 @@ class Plans(GraphCase):
                     [{"type": "T", "data": {"a": 1, "b": 2}}])
         self.apply('node T { b: I64  z: I32 @rename_from("a")  v: I32?  @key(z, b) }')
         self.mutate("main", "insert T { z: 1, b: 2, v: 3 }")
-        self.assertEqual(self.export(), [{"type": "T", "data": {"z": 1, "b": 2, "v": 3}}])
+        self.assertEqual(self.export(),
+                         [{"type": "T", "data": {"id": '["1","2"]', "z": 1, "b": 2, "v": 3}}])
         self.verify()
 
     def test_a_swap_of_names_is_done_or_refused(self):

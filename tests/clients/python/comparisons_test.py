@@ -134,6 +134,11 @@ class BothKinds:
                           {"rows": [{"kind": "order", "id": 1}, {"kind": "customer", "id": "2"}]})
         self.assertEqual((self.ids(), self.ids("o.item = 'x'")), ([1, 2], [1]))
 
+    def test_a_value_may_be_given_in_two_forms(self):
+        if self.schema is None:
+            self.graph.mutate("MATCH (o:Order) WHERE NOT o.id IN [2, '2'] DETACH DELETE o")
+            self.assertEqual(self.ids(), [2])
+
     def test_a_sparql_update_is_refused_until_the_value_has_its_type(self):
         text = "DELETE {{ ?o braid:item ?x }} WHERE {{ ?o braid:id ?id; braid:item ?x FILTER({}) }}"
         for test in ['?id != "2"', '?id NOT IN ("2")', '!(?id = "2")', '?id < "2"']:

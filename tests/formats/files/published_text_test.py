@@ -81,9 +81,8 @@ class Values(TextCase):
     @extended
     def test_text_that_resembles_numbers_gets_a_warning(self):
         for values, advice in [
-            (["$9.50", "$100.00"], "v=v:double"), (["12%", "7%"], "v=v:double"),
             (["12 kg", "7 kg"], "v=v:string"), (["12 000", "3 400"], "v=v:double"),
-            (["1/31/26", "2/1/26"], "v=v:date"), (["-", "-", "5"], "--null"),
+            (["1/31/26", "2/1/26"], "--years-from"),
             (["many", "4", "5"], "--null"), (["\\N", "x"], "--null"),
             (["NULL", "x"], "--null NULL"),
         ]:

@@ -172,7 +172,7 @@ class Doubts(FileCase):
         self.braid("load --data net.graphml")
         self.assertEqual(self.count(), 2)
 
-    def test_a_missing_foreign_key_is_renamed_or_skipped(self) -> None:
+    def test_a_missing_foreign_key_is_refused_only_if_it_may_be_renamed(self) -> None:
         self.save("customers.csv", "id,name\n1,Ann\n")
         self.save("orders.csv", "id,customer_id\n1,1\n")
         self.infer("customers.csv orders.csv --schemaless")
@@ -181,9 +181,7 @@ class Doubts(FileCase):
                       self.refused("bad_request", "load --data orders.csv")["message"])
         self.braid("load --data orders.csv --rename buyer=customer_id")
         self.save("orders.csv", "id\n3\n")
-        self.assertIn("--skip-column 'customer_id'",
-                      self.refused("bad_request", "load --data orders.csv")["message"])
-        self.braid("load --data orders.csv --skip-column customer_id")
+        self.assertIn(b"[note: absent_reference]", self.start("load --data orders.csv").stderr)
         self.assertEqual((self.count("(:Order)"), self.count("()-->()")), (3, 2))
 
 

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "query/datum/kernel.h"
 #include "query/runtime/context.h"
@@ -117,6 +118,18 @@ Clash refused_clash(std::span<const Datum> lefts, std::span<const Datum> rights,
 /// Whether the side has values of the statement, and the other those of stored rows.
 bool is_given(const ComparisonWatch& watch, std::size_t side) {
   return watch.operands[side].origins.empty() && !watch.operands[1 - side].origins.empty();
+}
+
+/// Whether one value is the text of the other, as in `id IN [$x, toString($x)]`. A comparison with
+/// a loaded time has both forms too.
+bool is_other_form(const Datum& one, const Datum& other) {
+  if (!algebra::is_misspelt(one, other)) return false;
+  if (!one.is_number() && !other.is_number()) return true;
+  const auto number = [](const Datum& value) {
+    return value.is_number() ? std::optional(value.as_real())
+                             : base::parse_number<double>(value.text());
+  };
+  return number(one) == number(other);
 }
 
 /// Calls `is_last` with the property of the stored rows that have the labels, until it returns
@@ -284,6 +297,9 @@ Result<std::optional<Error>> ComparisonChecks::misspelt_member(const Site& site,
   if (!is_given(*site.watch, side) || std::ranges::none_of(samples, is_odd))
     return std::optional<Error>();
   for (const Datum& sample : samples) {
+    if (std::ranges::any_of(samples,
+                            [&](const Datum& each) { return is_other_form(each, sample); }))
+      continue;
     Site alone{site.watch};
     alone.sides[side].samples = {sample};
     BRAID_TRY(add_first_stored(alone, 1 - side));
