@@ -134,11 +134,6 @@ class BothKinds:
                           {"rows": [{"kind": "order", "id": 1}, {"kind": "customer", "id": "2"}]})
         self.assertEqual((self.ids(), self.ids("o.item = 'x'")), ([1, 2], [1]))
 
-    def test_a_value_may_be_given_in_two_forms(self):
-        if self.schema is None:
-            self.graph.mutate("MATCH (o:Order) WHERE NOT o.id IN [2, '2'] DETACH DELETE o")
-            self.assertEqual(self.ids(), [2])
-
     def test_a_sparql_update_is_refused_until_the_value_has_its_type(self):
         text = "DELETE {{ ?o braid:item ?x }} WHERE {{ ?o braid:id ?id; braid:item ?x FILTER({}) }}"
         for test in ['?id != "2"', '?id NOT IN ("2")', '!(?id = "2")', '?id < "2"']:
@@ -202,6 +197,10 @@ class Typed(BothKinds, Case):
 
 
 class Schemaless(BothKinds, Case):
+    def test_a_value_may_be_given_in_two_forms(self):
+        self.graph.mutate("MATCH (o:Order) WHERE NOT o.id IN [2, '2'] DETACH DELETE o")
+        self.assertEqual(self.ids(), [2])
+
     def test_a_date_that_a_statement_stored_is_not_compared_with_text(self):
         self.refused("MATCH (o:Order) WHERE o.day <> '2026-01-31' DETACH DELETE o")
         self.refused("MATCH (o:Order) WHERE o.day < datetime() DETACH DELETE o")

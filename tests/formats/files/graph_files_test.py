@@ -149,7 +149,9 @@ class Formats(GraphFileCase):
                  [("3", "1", -4), ("1", "3", 4)], "zeros"),
                 (BANNER + "coordinate pattern general\n2 2 1\n1 2 5\n1 2 0\n", "1 2",
                  [("1", "2", 5), ("1", "2", 0)], "the file has 2")]:
-            self.assertIn(warning, self.read(text))
+            printed = self.read(text)
+            self.assertIn(warning, printed)
+            self.assertEqual("warning:" in printed, bool(warning), printed)
             self.assertCountEqual(self.nodes, ids.split())
             self.assertCountEqual([(a, b, *data.values()) for a, b, data in self.links], links)
         self.assertIn("no header", self.read("7 1\n0 7\n", "--input-format mtx"))
