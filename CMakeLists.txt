@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.25)
 include(cmake/BraidRequire.cmake)
 braid_require_compiler()
-project(braid VERSION 0.1.0 LANGUAGES CXX DESCRIPTION "A graph database in which every change is one commit")
+project(braid VERSION 0.2.0 LANGUAGES CXX DESCRIPTION "A graph database in which every change is one commit")
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -39,11 +39,6 @@ option(BRAID_WERROR "Treat compiler warnings as errors" OFF)
 set(BRAID_SANITIZE "" CACHE STRING "Sanitizers to build with: address;undefined or thread")
 option(BRAID_FUZZ "Instrument the layers for libFuzzer and build its harnesses (clang only)" OFF)
 option(BRAID_COVERAGE "Instrument for source-based coverage (clang only)" OFF)
-foreach(retired IN ITEMS BRAID_STATIC BRAID_JEMALLOC BRAID_LAYOUT)
-  if(${retired})
-    message(WARNING "The option ${retired} is retired and has no effect. Remove it.")
-  endif()
-endforeach()
 
 include(BraidOptions)
 include(BraidDependencies)
@@ -75,7 +70,8 @@ foreach(layer IN ITEMS
     storage/log storage/directory storage/remote storage/state storage/archive storage/schema
     storage/table storage/index storage/search storage/fragments storage/manifest
     formats/input formats/json formats/output
-    txn/commit txn/recovery txn/history txn/projection txn/write txn/domain txn/merge txn/maintenance
+    txn/commit txn/recovery txn/history txn/projection txn/write txn/domain txn/merge
+    txn/migration txn/undo txn/load txn/revise txn/maintenance
     query/datum query/plan query/runtime query/algorithms
     query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql query/apoc query/gds
     engine/core engine/statements engine/data engine/admin

@@ -52,7 +52,7 @@ def measure(braid: Path, work: Path, count: int, flags: list[str]) -> list[float
     def refresh() -> float:
         expected = change(rows, chance)
         save(table, rows)
-        seconds, receipt = run("load", graph, "--data", table, "--mode", "refresh", "--yes")
+        seconds, receipt = run("load", graph, "--data", table, "--mode", "refresh")
         if [receipt[f"nodes_{verb}"] for verb in ("inserted", "updated", "deleted")] != expected:
             raise SystemExit(f"expected {expected}: {receipt}")
         return seconds

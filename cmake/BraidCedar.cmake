@@ -12,7 +12,7 @@ else()
 endif()
 set(cedar_library ${cedar_dir}/libbraid_cedar.so)
 if(NOT EXISTS ${cedar_library})
-  message(WARNING "Cedar is not in ${cedar_dir}. Policies are unavailable until you run tools/install_cedar.")
+  message(WARNING "Cedar is not in ${cedar_dir}. Policies with Cedar text are unavailable until you run tools/install_cedar.")
 endif()
 
 set(cedar_installed ${CMAKE_INSTALL_FULL_LIBDIR}/braid/libbraid_cedar.so)

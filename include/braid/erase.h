@@ -65,6 +65,9 @@ struct EraseReport {
   std::vector<RowName> derived_ids = {};
   /// The time series of the nodes, including deleted ones that the history still holds.
   std::uint64_t series = 0;
+  /// Salted hashes of the keys remain, by which refreshes keep the rows out. They can confirm a
+  /// guess of a key.
+  bool keeps_key_hashes = false;
 };
 
 /// A logged erasure. The log does not identify an erased row.

@@ -333,6 +333,9 @@ struct CommitInfo {
   std::string content_hash;
   std::string record_hash;
   std::vector<TypeChange> changes;
+  /// The names of the sources of a refresh. Another load has the names that it was given, or else
+  /// the locations of its inputs.
+  std::vector<std::string> sources = {};
 };
 
 struct CommitDetail {

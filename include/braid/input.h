@@ -78,6 +78,8 @@ struct ValueOptions {
   std::string unit = {};
   /// The first of the 100 years that a two-digit year can mean. 0: such a year is refused.
   std::uint16_t years_from = 0;
+  /// In tables and typed graphs too, an object such as {"$date": "2026-01-31"} is that value.
+  bool is_extended_json = false;
 };
 
 /// The layout of a CSV file. What is not set is detected.
@@ -92,6 +94,18 @@ struct CsvOptions {
   std::vector<std::string> columns = {};
   /// False: a double quote is an ordinary character.
   std::optional<bool> has_quotes = {};
+};
+
+/// What decides the source of an input (docs/user/data/refreshing.md).
+struct InputOrigin {
+  /// The name of the source. If it is empty, the location or the name of the input decides.
+  std::string source = {};
+  /// The name that the caller gave the input. If it is empty, that is LoadSource::name.
+  std::string name = {};
+  /// The file, or the directory or pattern in which it was found. It is empty for a frame.
+  std::string location = {};
+  /// The options that the source keeps, by the names of the fields of the operation `load`.
+  std::vector<std::pair<std::string, std::string>> options = {};
 };
 
 struct InputOptions {
@@ -126,10 +140,10 @@ struct InputOptions {
   std::string table = {};
   /// For inference: pairs of a foreign key, with commas between its columns, and its node type.
   std::vector<std::pair<std::string, std::string>> references = {};
-  /// Where a relative name of the source begins. A refresh recognises a file by its whole path.
+  /// Where a relative name of the source begins.
   std::string directory = {};
-  /// The load has all data files of the source's own directory.
-  bool is_listed = false;
+  /// If it is not set, a name with a directory or a suffix is the location of a file.
+  std::optional<InputOrigin> origin = {};
   /// For a row that is labelled as a total. kDetect skips it if it holds the sums of its columns.
   RowChoice total_row = RowChoice::kDetect;
   /// For the rows of a sheet that follow the first gap in its table.

@@ -30,9 +30,10 @@ enum class MergeStrategy : std::uint8_t {
 
 /// The answer to one conflict.
 struct ConflictResolution {
-  enum class Choice : std::uint8_t { kOurs, kTheirs, kValue };
+  enum class Choice : std::uint8_t { kOurs, kTheirs, kValue, kBoth };
   /// MergeConflict::id.
   std::string conflict;
+  /// kBoth applies only to a conflict with MergeConflict::can_keep_both.
   Choice choice = Choice::kOurs;
   /// For kValue, which applies only to a conflict about the value of one property.
   Value value = {};
@@ -49,6 +50,8 @@ struct MergeConflict {
     kCardinalityViolation,
     kValueConstraintViolation,
     kSchemaConflict,
+    /// Each side relied on something that the other changed. No strategy decides it.
+    kStale,
   };
   /// Derived from the other members, so it changes when one of the values does.
   std::string id = {};
@@ -67,6 +70,11 @@ struct MergeConflict {
   std::string message = {};
   /// Absent while the conflict is unresolved.
   std::optional<ConflictResolution> resolution = {};
+  /// Whether the choice kBoth keeps the work of both sides.
+  bool can_keep_both = false;
+  /// If it can keep both: each change of the other side that a choice would take back, as text.
+  std::vector<std::string> ours_takes_back = {};
+  std::vector<std::string> theirs_takes_back = {};
   // The first 10,000 conflicts have the following members, which are not part of `id`.
   /// The rows by their values, such as `(:Person {name: "Ann"})`. Empty for a node with a key.
   std::string subject = {};
@@ -82,7 +90,7 @@ struct MergeConflict {
 /// "divergent_insert", "schema_conflict" and so on.
 const char* name_of(MergeConflict::Kind kind);
 
-/// The values of one property that both sides changed, and that merged without a conflict.
+/// The values of one property that both sides changed, and that a merge rule has combined.
 struct CombinedProperty {
   struct Example {
     std::string row;
@@ -94,8 +102,7 @@ struct CombinedProperty {
   std::string type;
   bool is_edge = false;
   std::string property = {};
-  /// "greatest", "least", "union" or "sum". Empty for a number without a rule that both sides set
-  /// to the same value: if it is a counter, the increments of one side are lost.
+  /// "greatest", "least", "union" or "sum".
   std::string rule = {};
   std::uint64_t rows = 0;
   /// The first five.
@@ -128,6 +135,11 @@ struct MergeOptions : WriteOptions {
   /// is at this commit. The zero id stands for a branch without commits.
   std::optional<CommitId> if_source = {};
   ProgressFunction progress = {};
+  /// Resolve every stale conflict with ConflictResolution::Choice::kBoth.
+  bool keep_both = false;
+  /// The source's work can be done again. Graph::merge() then fails with `precondition_failed`
+  /// {reason: "touched"} if it touches the target's changes (docs/user/versions/merging.md).
+  bool is_repeatable = false;
 };
 
 /// What Graph::undo() takes back (docs/user/versions/undo.md).
@@ -136,10 +148,12 @@ struct Undo {
     kCommit,   ///< the commit `revision`; of a merge, the commits that it brought
     kActor,    ///< the commits of `actor` that `revision` does not contain, except merges
     kVersion,  ///< every difference from `revision`, in rows and schema
+    kPurpose,  ///< the commits with `purpose` that `revision`, which may be empty, does not contain
   };
   std::string revision;
   Kind kind = Kind::kCommit;
   std::string actor = {};
+  std::string purpose = {};
   friend bool operator==(const Undo&, const Undo&) = default;
 };
 
@@ -151,15 +165,15 @@ struct BuiltOn {
   /// The newest kListed commits of the branch, newest first. Merges and undos are left out.
   std::vector<CommitId> commits = {};
   std::uint64_t commit_count = 0;
+  /// Those of the commits whose recorded reads give another result without the undone work.
+  /// It has the newest kListed.
+  std::vector<CommitId> relied = {};
   /// The other branches that contain an undone commit, unless this branch has merged them or the
   /// caller may not read them. Sorted.
   std::vector<std::string> branches = {};
 };
 
 struct UndoReport {
-  /// False if the history could not be computed again, so that the commit's change was inverted
-  /// instead. That also removes what other work has only repeated. A warning gives the cause.
-  bool is_complete = true;
   BuiltOn built_on = {};
 };
 
@@ -171,11 +185,11 @@ struct MergeResult {
     kConflicts,  ///< at least one conflict is unresolved; the branch is unchanged
   };
   Outcome outcome = Outcome::kAlreadyUpToDate;
-  /// The commits that were compared with the target. Absent for an empty graph, and in the replayed
-  /// result of a revert or cherry-pick.
+  /// The commits that were compared with the target. Absent for an empty graph.
   std::optional<CommitId> base = {};
   std::optional<CommitId> source = {};
-  /// Resolved and unresolved. A replayed result has none.
+  /// Resolved and unresolved. A replayed result lists those that fit in 64 KiB, and counts the
+  /// rest.
   std::vector<MergeConflict> conflicts = {};
   /// What changes on the target.
   std::vector<SchemaChange> schema = {};
@@ -183,23 +197,22 @@ struct MergeResult {
   bool source_deleted = false;
   /// Absent for a plan and for kConflicts.
   std::optional<Receipt> receipt = {};
-  /// A replayed result has none.
   std::vector<CombinedProperty> combined = {};
   /// Of a plan, the likely duplicates. Of review::join(), the rows that it joins.
   RowPairs duplicates = {};
-  /// Of review::discard() and review::join(), the selected rows that lack the given label. Of a
-  /// merge, the sums that have turned negative. A replayed result has none.
+  /// Of review::discard() and review::join(), the selected rows that lack the given label.
   std::vector<Warning> warnings = {};
   /// The conflicts that a strategy has resolved, and that were too many to list in `conflicts`.
   std::uint64_t unlisted_conflicts = 0;
-  /// Of a revert. A replayed result has none.
+  /// Of a revert.
   std::optional<UndoReport> undo = {};
 };
 
-/// A merge, revert or cherry-pick that was started with MergeStrategy::kManual, and is neither
-/// committed nor aborted.
+/// A merge, revert, cherry-pick or refresh that was started with MergeStrategy::kManual, and is
+/// neither committed nor aborted.
 struct PendingMerge {
   /// As it was passed to Graph::merge(). Of a revert or cherry-pick, the id of the named commit.
+  /// Of a refresh, the names of its sources.
   std::string source;
   bool delete_source = false;
   /// What the merge would do now, with the resolutions so far.
@@ -207,6 +220,7 @@ struct PendingMerge {
   /// Set if it is a revert.
   std::optional<Undo> undo = {};
   bool is_cherry_pick = false;
+  bool is_refresh = false;
 };
 
 /// A row that does not satisfy a new schema.

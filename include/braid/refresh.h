@@ -9,7 +9,9 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "braid/history.h"
 #include "braid/merge.h"
 
 namespace braid {
@@ -20,19 +22,25 @@ struct RefreshReport {
   /// If the branch is protected, the merge request that has the change, and its source.
   std::uint64_t request = 0;
   std::string branch = {};
+  /// Of a dry run, the first kListedRows rows that the sources have changed since their last
+  /// versions.
+  std::vector<RowDiff> rows = {};
+
+  static constexpr std::uint64_t kListedRows = 100;
 };
 
 struct RefreshOptions {
-  /// kFail, kOurs or kTheirs. With an unresolved conflict the load fails with `merge_conflicts`.
+  /// Any but kWholeRows. With an unresolved conflict the load fails with `merge_conflicts`. After
+  /// kManual, answer each with Graph::resolve_conflicts(), and repeat the refresh.
   MergeStrategy strategy = MergeStrategy::kFail;
-  /// Identifies the sources from one refresh to the next. Empty: each is known by its name.
+  /// The name of the source that all inputs replace. If it is empty, their locations decide.
   std::string source = {};
   /// Opens the copy of the named source that the graph has already loaded. It takes the place of
   /// what Braid remembers. It may be called several times for one name.
   std::function<std::optional<LoadSource>(const std::string& name)> previous = {};
-  /// Asked before rows that have left the sources are deleted. Its error ends the load. It must not
-  /// use the graph.
-  std::function<Status(std::uint64_t rows)> confirm = {};
+  /// A version that looks damaged fails with `precondition_failed` {reason: "doubtful_version",
+  /// accept}. That id applies it.
+  std::string accept = {};
   /// Called before the load returns its receipt or `merge_conflicts`.
   std::function<void(const RefreshReport&)> report = {};
 };

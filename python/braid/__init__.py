@@ -8,7 +8,7 @@ from ._graph import Graph, WorkItem
 from ._inference import infer_schema
 from ._inputs import Input
 from ._open import connect, init, open
-from ._records import OURS, THEIRS, Blame, Branch, BuiltOn, Commit, Diff, MergeResult
+from ._records import BOTH, OURS, THEIRS, Blame, Branch, BuiltOn, Commit, Diff, MergeResult
 from ._review import (
     Blocker,
     CheckResult,
@@ -62,14 +62,14 @@ from .errors import (
 
 __version__ = _braid.version
 __all__ = [
-    "AlreadyExistsError", "Blame", "Blocker", "Branch", "BuiltOn", "Cancellation", "CancelledError",
-    "Change", "CheckResult", "ClosedError", "Comment", "Commit", "Conflict", "ConflictError",
-    "ConstraintViolationError", "CorruptError", "DeadlineExceededError", "DeniedError", "Diff",
-    "Edge", "Error", "ExhaustedError", "ExportWarning", "FencedError", "GoneError", "Graph",
-    "IdempotencyConflictError", "Input", "InvalidError", "KeyConflictError", "LoadWarning",
-    "LockedError", "MergeConflictsError", "MergeRequest", "MergeResult", "MissingDependencyError",
-    "Node", "NotFoundError", "OURS", "OutcomeUnknownError", "ParseError", "Path",
-    "PermanentFailure", "Point", "PreconditionFailedError", "Protection", "QueryWarning",
+    "AlreadyExistsError", "BOTH", "Blame", "Blocker", "Branch", "BuiltOn", "Cancellation",
+    "CancelledError", "Change", "CheckResult", "ClosedError", "Comment", "Commit", "Conflict",
+    "ConflictError", "ConstraintViolationError", "CorruptError", "DeadlineExceededError",
+    "DeniedError", "Diff", "Edge", "Error", "ExhaustedError", "ExportWarning", "FencedError",
+    "GoneError", "Graph", "IdempotencyConflictError", "Input", "InvalidError", "KeyConflictError",
+    "LoadWarning", "LockedError", "MergeConflictsError", "MergeRequest", "MergeResult",
+    "MissingDependencyError", "Node", "NotFoundError", "OURS", "OutcomeUnknownError", "ParseError",
+    "Path", "PermanentFailure", "Point", "PreconditionFailedError", "Protection", "QueryWarning",
     "ReadOnlyError", "ReadSetChangedError", "Readiness", "Receipt", "RequestSummary", "Review",
     "Row", "Rows", "Server", "StaleFenceError", "Statement", "THEIRS", "Temporal", "Transaction",
     "TypeCheckError", "UnauthenticatedError", "UnavailableError", "UnsupportedError", "WorkItem",

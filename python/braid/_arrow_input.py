@@ -7,13 +7,11 @@ import io
 import itertools
 import numbers
 from collections.abc import Callable, Container, Iterable, Iterator
-from decimal import Decimal
 from typing import Any, NamedTuple
 
 from . import errors
-from ._braid import to_json
 from ._command import Pieces
-from ._dictionaries import decimal_digits
+from ._dictionaries import cell_json
 from ._frames import require, require_pyarrow
 from ._values import items_of
 from ._wording import labelled, warn
@@ -91,10 +89,8 @@ def of_table(data: Any) -> Pieces:
 
 
 def _extended_json(value: Any, name: str, line: int) -> bytes | None:
-    if isinstance(value, Decimal) and value.is_finite():
-        return decimal_digits(value)
     try:
-        text = to_json(value, True)
+        text = cell_json(value)
     except errors.Error as error:
         error.details |= {"field": name, "line": str(line)}
         raise
@@ -155,23 +151,17 @@ def _python_column(name: str, values_of: Callable[[slice], list[Any]], count: in
     return _Column(pyarrow.field(name, found), lambda rows: pyarrow.array(values_of(rows), found))
 
 
-def _sparse_column(name: str, rows: list[dict[str, Any]]) -> _Column:
+def of_dictionaries(rows: list[dict[str, Any]]) -> Pieces:
     """An empty text stands for a missing key, which differs from null in a merge."""
     pyarrow = require_pyarrow()
-    field = pyarrow.field(name, pyarrow.large_string(), metadata={"braid.extended_json": "Any"})
-    return _Column(field, lambda part: pyarrow.array(
-        [_extended_json(row[name], name, line) if name in row else b""
-         for line, row in enumerate(rows[part], part.start + 1)], field.type))
 
-
-def of_dictionaries(rows: list[dict[str, Any]], *, keeps_missing_keys: bool) -> Pieces:
     def column(name: str) -> _Column:
-        if keeps_missing_keys and not all(name in row for row in rows):
-            return _sparse_column(name, rows)
-        return _python_column(name, lambda part: [row.get(name) for row in rows[part]], len(rows))
+        field = pyarrow.field(name, pyarrow.large_string(), metadata={"braid.extended_json": "Any"})
+        return _Column(field, lambda part: pyarrow.array(
+            [_extended_json(row[name], name, line) if name in row else b""
+             for line, row in enumerate(rows[part], part.start + 1)], field.type))
 
-    names = dict.fromkeys(itertools.chain.from_iterable(rows))
-    return _of_columns(list(map(column, names)), len(rows))
+    return _of_columns(list(map(column, dict.fromkeys(itertools.chain(*rows)))), len(rows))
 
 
 def _has_one_type(categories: Any) -> bool:
@@ -205,11 +195,6 @@ def of_pandas(frame: Any, skipped: Container[str]) -> Pieces:
                         for name, series in frame.items()], len(frame))
 
 
-def is_plain(frame: Any) -> bool:
-    """Whether each column of a pandas frame has an Arrow type."""
-    return not any(_pandas_column("", series, False).field.metadata for _, series in frame.items())
-
-
 def with_index(frame: Any, keeps_unnamed: bool) -> Any:
     """Makes columns of the levels of a pandas index. Warns of each that it leaves out."""
     if not frame.columns.is_unique:
@@ -235,7 +220,7 @@ def pandas_rows(frame: Any) -> Any:
     return frame.astype(object).where(frame.notna(), None).rename(columns=str).to_dict("records")
 
 
-def has_objects(frame: Any) -> bool:
+def _has_objects(frame: Any) -> bool:
     """Polars would write such a value as its address."""
     return any("Object" in str(each) for each in frame.dtypes)
 
@@ -246,7 +231,7 @@ def polars_rows(frame: Any) -> Any:
 
 
 def _polars_column(series: Any) -> _Column:
-    if has_objects(series.to_frame()):
+    if _has_objects(series.to_frame()):
         return _python_column(series.name, lambda rows: list(items_of(series[rows])), len(series))
     return _Column(require_pyarrow().field(series.name, series[:0].to_arrow().type),
                    lambda rows: series[rows].to_arrow())
@@ -262,6 +247,6 @@ def _polars_stream(frame: Any) -> Iterator[bytes]:
 
 
 def of_polars(frame: Any) -> Pieces:
-    if has_objects(frame):
+    if _has_objects(frame):
         return _of_columns(list(map(_polars_column, frame.get_columns())), len(frame))
     return lambda: _polars_stream(frame)

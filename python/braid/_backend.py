@@ -61,9 +61,6 @@ class Statements(Protocol):
 
 class Backend(Protocol):
     @property
-    def is_here(self) -> bool:
-        """Whether the engine runs in this process."""
-    @property
     def statements(self) -> Statements: ...
     def call(self, route: str, fields: Options, write: Options | None = None,
              body: Command | None = None, *, as_json: bool = False) -> Response:

@@ -52,6 +52,8 @@ class Conflict:
         can_join: Whether `braid branch join` would keep the rows of both sides.
         suggested_rule: The statement that declares a merge rule for the property, if one seems to
             fit.
+        can_keep_both: Whether `braid.BOTH` can resolve it.
+        ours_takes_back, theirs_takes_back: If so, the other side's changes that each choice drops.
     """
 
     id: str
@@ -69,6 +71,9 @@ class Conflict:
     theirs_deletes: str = field(default="", repr=False)
     can_join: bool = field(default=False, repr=False)
     suggested_rule: str = field(default="", repr=False)
+    can_keep_both: bool = field(default=False, repr=False)
+    ours_takes_back: list[str] = field(default_factory=list, repr=False, hash=False)
+    theirs_takes_back: list[str] = field(default_factory=list, repr=False, hash=False)
 
     __repr__ = brief_repr
     __str__ = complete_repr

@@ -5,6 +5,7 @@ import functools
 import json
 import os
 import pathlib
+import stat
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
 
@@ -27,8 +28,8 @@ class Source(NamedTuple):
     name: str
     content: pathlib.Path | Pieces
     settings: dict[str, Any]
-    is_listed: bool = False
-    """It was found in a directory that the caller named."""
+    location: str = ""
+    """The file, or the directory or pattern in which it was found."""
 
 
 @functools.cache
@@ -36,10 +37,20 @@ def fields_of(operation: str) -> dict[str, Field]:
     return {name: Field(*row) for name, row in _braid.command_fields(operation).items()}
 
 
+def _stamp(descriptor: int) -> tuple[int, int] | None:
+    status = os.fstat(descriptor)
+    return (status.st_size, status.st_mtime_ns) if stat.S_ISREG(status.st_mode) else None
+
+
 def file_pieces(path: pathlib.Path) -> Iterator[bytes]:
     try:
         with path.open("rb", buffering=0) as file:
+            before = _stamp(file.fileno())
             yield from iter(lambda: file.read(PIECE_BYTES), b"")
+            if _stamp(file.fileno()) != before:
+                raise errors.PreconditionFailedError(
+                    "the file changed while it was read", file=str(path), reason="file_changed",
+                    remedy="wait until the file is complete, and then try again")
     except OSError as error:  # it must not be taken for a lost connection
         raise errors.InvalidError(f"cannot read the file: {error.strerror}",
                                   file=str(path)) from error
@@ -52,13 +63,12 @@ def _frame(kind: str, *parts: str) -> bytes:
         raise errors.InvalidError(f"{parts!r} is not valid Unicode") from error
 
 
-def _place_frame(sources: list[Source]) -> bytes:
+def _place_frame() -> bytes:
     try:
         directory = os.getcwdb()
     except OSError:  # it has been deleted
         directory = b""
-    listed = {os.path.dirname(source.name).encode() for source in sources if source.is_listed}
-    return _braid.make_frame("T", [b"0", b"0", b"0", directory, *sorted(listed)])
+    return _braid.make_frame("T", [b"0", b"0", b"0", directory])
 
 
 def _words(name: str, field: Field, value: Any) -> list[str]:
@@ -124,9 +134,11 @@ class Command:
                 words[name] = [source.name for source in value]
             else:
                 words[name] = _words(name, fields[name], value)
-        frames = [_place_frame(sources), _frame("O", "--json"), _frame("G")]
+        frames = [_place_frame(), _frame("O", "--json"), _frame("G")]
         for source in sources:
             frames.append(_frame("G", source.name))
+            if source.location:
+                frames.append(_frame("W", source.name, source.location))
             for name, value in source.settings.items():
                 for word in _words(name, fields[name], value):
                     frames.append(_frame("S", fields[name].spelling, word))

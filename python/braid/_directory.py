@@ -21,7 +21,6 @@ from ._remote import Remote, RoutedStatements, has_extended_json, lost, with_row
 T = TypeVar("T")
 WAIT_SECONDS = 10
 _LOCK_SLICE_SECONDS = 2
-"""The engine also waits for old readers this long, but no longer than for the lock."""
 SETTLED_SECONDS = 2
 """A younger holder is probably a script. Scripts that take turns each get the graph alone."""
 _MOVES_MAX = 10
@@ -165,10 +164,6 @@ class Directory:
             if place.has_left:
                 return self._move(place, 0)
         return place
-
-    @property
-    def is_here(self) -> bool:
-        return self._current().is_here
 
     def with_own(self, feature: str, work: Callable[[Local | Remote], T]) -> T:
         while True:

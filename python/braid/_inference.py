@@ -2,20 +2,17 @@
 """Proposes a schema for data, and creates a graph from it."""
 
 import contextlib
-import os
-import re
-import shutil
 from collections.abc import Callable
 from typing import Any
 
-from . import _loading, errors
+from . import _loading
 from ._backend import Backend, Options, given
 from ._command import Command, Source
 from ._graph import Graph
 from ._inputs import Inputs, Kind, split_options
 from ._local import Local
 from ._rows import Plan
-from ._sources import Target, sources_of
+from ._sources import sources_of
 
 _SCHEMALESS = "schemaless"
 _OPTIONS = ("memory", "schemaless", "skip_bad_rows")
@@ -31,28 +28,22 @@ class InferredSchema(str):
     plan: Plan
 
 
-def _scratch(schema: str) -> "contextlib.closing[Local]":
-    return contextlib.closing(Local(":memory:", schema, {"actor": "inference"}))
-
-
 def _sender(backend: Backend, write: Options | None) -> _loading.Send:
     return lambda command: backend.call(command.route, {}, write, command)
 
 
 def _sources(inputs: Inputs, fields: Options) -> list[Source]:
     """Sets the field `schemaless` if the inputs need it."""
-    if not inputs.parts:
-        raise errors.InvalidError("the dictionary has no inputs")
+    inputs.require_any()
     if any(part.kind is Kind.NETWORK and not part.data.has_one_label_each()
            for part in inputs.parts):
         fields["schemaless"] = True
-    schema = _SCHEMALESS if fields.get("schemaless") else ""
-    return sources_of(inputs.parts, Target(lambda: schema, infers=True))
+    return sources_of(inputs.parts, lambda: bool(fields.get("schemaless")))
 
 
 def _propose(fields: Options, sources: list[Source]) -> Options:
     fields = dict(fields)
-    with _scratch(_SCHEMALESS) as engine:
+    with contextlib.closing(Local(":memory:", _SCHEMALESS, {"actor": "inference"})) as engine:
         if fields.pop("schemaless", False):
             fields |= {"infer": True, "dry_run": True}
             return _loading.run(_sender(engine, {}), fields, sources)
@@ -82,64 +73,27 @@ def infer_schema(data: Any, type: str | None = None, **options: Any) -> Inferred
     return schema
 
 
-def _remove_new_entries(directory: str, before: list[str] | None) -> None:
-    for entry in list(os.scandir(directory)):
-        if entry.name in (before or ()):
-            continue
-        if entry.is_dir(follow_symlinks=False):
-            shutil.rmtree(entry.path)
-        else:
-            os.remove(entry.path)
-    if before is None:
-        os.rmdir(directory)
+def create_loaded(location: str, data: Any, options: Options, opening: Options,
+                  finish: Callable[[Local, str], Graph], *, is_server: bool) -> Graph:
+    """Runs the operation `init`. The graph of a server is first built in memory.
 
-
-def _without_readings(schema: str) -> str:
-    """Of the plan, keeps only the clauses that say which types are guesses."""
-    types, start, plan = schema.partition("\nload ")
-    return types + start + re.sub(r"\n  (?!inferred\b|guessed\().*", "", plan)
-
-
-def _create_anywhere(create: Callable[[str], Graph], schema: str) -> Graph:
-    try:
-        return create(schema)
-    except errors.ParseError:  # an older server lacks the clauses for guesses
-        return create(schema.partition("\nload ")[0])
-
-
-def create_loaded(location: str, create: Callable[[str], Graph], data: Any,
-                  options: Options) -> Graph:
-    """`create` makes the graph from a schema, and fails if it exists."""
+    `opening` has its fields `as` and `wait`. `finish` gets the engine and the inferred schema, and
+    returns the graph at the location.
+    """
     settings, fields = split_options(options, _OPTIONS)
     with Inputs(infers=True) as inputs:
         inputs.add(data, settings)
         inputs.copy_pipes()
         sources = _sources(inputs, fields)
-        schema = _SCHEMALESS
-        if not fields.pop("schemaless", False):
-            # The load finds the plan again, and reports its guesses.
-            with _loading.progress_of(inputs.parts):
-                schema = _without_readings(_propose(fields, sources)["schema"])
-            if schema.startswith(_SCHEMALESS):
-                sources = _sources(inputs, {"schemaless": True})
-        fields["infer"] = True
-        is_url = "://" in location
-        if is_url:  # a graph there cannot be removed, so the rows are checked first
-            with _scratch(schema) as trial, _loading.progress_of(inputs.parts):
-                _loading.run(_sender(trial, {}), {**fields, "dry_run": True}, sources)
-        directory = os.path.abspath(location)
-        before = os.listdir(directory) if os.path.isdir(directory) else None
-        graph = _create_anywhere(create, schema)
-        try:
-            with _loading.progress_of(inputs.parts):
-                body = _loading.run(_sender(graph._backend, {}), fields, sources)
-            graph.receipt = _loading.receipt_of(body, inputs.parts)
-        except BaseException as error:
-            with contextlib.suppress(errors.Error):
-                graph.close()
-            if is_url:
-                error.add_note("the graph was created; fill it with load(data, infer=True)")
-            elif location != ":memory:":
-                _remove_new_entries(directory, before)
-            raise
+        opening = {**opening, "graph": ":memory:" if is_server else location}
+        command = Command("init", "infer", _loading.with_rejects(fields) | opening, sources)
+        engine = Local(":memory:", _SCHEMALESS, {"actor": opening["as"]})
+        with _loading.progress_of(inputs.parts):
+            body = dict(_sender(engine, {})(command).decoded())
+        graph = finish(engine, body["schema"])
+        if is_server:
+            fields.pop("schemaless", None)
+            loaded = _loading.run(_sender(graph._backend, {}), fields | {"infer": True}, sources)
+            body = loaded | {name: body[name] for name in ("plan", "warnings")}
+    graph.receipt = _loading.receipt_of(body, inputs.parts)
     return graph

@@ -23,8 +23,8 @@ from ._rows import Rows
 from ._wording import labelled, warn
 
 _ALIASES = {"skip": "skip_column", "format": "input_format", "from_": "from"}
+REPEATABLE = ("rename", "reference", "null", "skip_column")
 _DETECTED = {"input_format": "detect", "date_order": "detect", "time_unit": "default"}
-_SAMPLE_ROWS = 1024
 
 
 class Input:
@@ -54,25 +54,14 @@ class Part:
     data: Any
     name: str
     settings: Options
-    body_name: str | None = None
-    """Its name in /load/file or in the JSON of /commands/load, if it could have been sent there."""
     key: str | None = None
     """Of the dictionary, if the input has no name of its own."""
-    is_listed: bool = False
+    location: str = ""
+    """The file, or the directory or pattern in which it was found."""
 
     def row_count(self) -> int | None:
         is_sized = self.kind in (Kind.DICTIONARIES, Kind.PANDAS, Kind.POLARS, Kind.TABLE)
         return len(self.data) if is_sized else None
-
-    def frame_size(self) -> tuple[int, float] | None:
-        """The rows and the approximate bytes of a frame."""
-        if self.kind is Kind.PANDAS:
-            sample = self.data.iloc[::len(self.data) // _SAMPLE_ROWS + 1]
-            sizes = sample.memory_usage(index=False, deep=True)[sample.dtypes != "category"]
-            return len(self.data), sizes.sum() * len(self.data) / max(len(sample), 1)
-        if self.kind is Kind.POLARS:
-            return len(self.data), self.data.estimated_size()
-        return (len(self.data), self.data.nbytes) if self.kind is Kind.TABLE else None
 
 
 def _has_sqlite_lock(path: pathlib.Path) -> bool:
@@ -115,7 +104,7 @@ def split_options(options: Options, others: Iterable[str] = ()) -> tuple[Options
             settings["no_header"] = not value
         elif name in ("rename", "reference") and isinstance(value, Mapping):
             settings[name] = [_pair_text(str(column), str(new)) for column, new in value.items()]
-        elif name in ("rename", "reference", "null", "skip_column"):
+        elif name in REPEATABLE:
             is_one = isinstance(value, (str, int, float))
             settings[name] = list(map(str, [value] if is_one else value))
         elif name == "id_column" and isinstance(value, (list, tuple)):
@@ -162,26 +151,31 @@ class Inputs(contextlib.ExitStack):
     def __init__(self, infers: bool, *, is_refresh: bool = False) -> None:
         super().__init__()
         self.parts: list[Part] = []
-        self.has_mapping = False
-        self.has_exact_types = False
         self.is_refresh = is_refresh
-        self._infers = infers
+        self.infers = infers
 
-    def add(self, data: Any, settings: Options, body_name: str | None = "<body>") -> None:
+    def add(self, data: Any, settings: Options, is_alone: bool = True) -> None:
         if isinstance(data, Input):
-            self.add(data.data, settings | split_options(data.options)[0], None)
+            own = split_options(data.options)[0]
+            inherited = {name: value for name, value in settings.items()
+                         if name != "table_name" or "type" not in own}
+            self.add(data.data, inherited | own, is_alone=False)
         elif isinstance(data, Mapping):
             self._add_mapping(data, settings)
         elif _is_path(data):
-            self._add_paths([data], settings, body_name)
+            self._add_paths([data], settings)
         elif _is_input(data) and not isinstance(data, Rows):
-            self._add_object(data, settings, body_name)
+            self._add_object(data, settings, is_alone)
         elif isinstance(data, Iterable):
-            self._add_items(data, settings, body_name)
+            self._add_items(data, settings, is_alone)
         else:
             raise errors.TypeCheckError(
                 f"cannot load a value of type {type(data).__name__}",
                 remedy="pass a path, a data frame, a list of dictionaries or a NetworkX graph")
+
+    def require_any(self) -> None:
+        if not self.parts:
+            raise errors.InvalidError("the dictionary has no inputs")
 
     def name_by_type(self, *, is_required: bool) -> None:
         """A refresh finds the rows of an input by its name, which must not depend on its place."""
@@ -196,8 +190,7 @@ class Inputs(contextlib.ExitStack):
                 raise errors.InvalidError("a refresh needs a name for an input that is not a file",
                                           remedy="pass type, source or a dictionary of the inputs")
             # Without a type, a retry depends on the name. So do the ids of `@row`.
-            is_free = (part.settings.get("type") and str(name).isidentifier()
-                       and "@row" not in str(part.settings))
+            is_free = str(name).isidentifier() and "@row" not in str(part.settings)
             if name and (is_free or self.is_refresh):
                 part.name = str(name)
 
@@ -218,77 +211,65 @@ class Inputs(contextlib.ExitStack):
         if settings.get("type") is not None:
             raise errors.InvalidError("a dictionary maps types to their data, so it takes no type",
                                       remedy="put a single row in a list")
-        self.has_mapping = True
-        # The engine takes either all types of a load for the names of files, or none.
-        self.has_exact_types |= any(
-            isinstance(data, Input) and names_file(data.options.get("type"))
-            for data in inputs.values())
         for key, data in inputs.items():
             if not isinstance(key, str) or not key:
                 raise errors.InvalidError(f"{key!r} is not the name of a type")
             first = len(self.parts)
-            is_table_name = (self._infers or self.has_exact_types) and names_file(key)
-            self.add(data, settings if is_table_name else {**settings, "type": key}, key)
-            for number, part in enumerate(self.parts[first:], 1):
-                if part.name.startswith("<"):
-                    part.key = key
-                elif self.is_refresh:  # the files of one table must keep their own names
-                    part.settings = {"type": key, **part.settings}
-                    continue
-                if is_table_name or part.key:
-                    suffix = pathlib.Path(part.name).suffix
-                    part.name = (key if number == 1 else f"{key}_{number}") + suffix
+            self.add(data, {**settings, "table_name": key})
+            unnamed = (part for part in self.parts[first:] if part.name.startswith("<"))
+            for number, part in enumerate(unnamed, 1):
+                part.key, part.name = key, key if number == 1 else f"{key}_{number}"
 
-    def _add_paths(self, paths: list[Any], settings: Options, body_name: str | None) -> None:
+    def _add_paths(self, paths: list[Any], settings: Options) -> None:
         names = [os.fsencode(path if os.path.exists(path) else os.path.expanduser(path))
                  for path in paths]
         if any(b"\0" in name for name in names):
             raise errors.NotFoundError("the file does not exist: its name has a null character")
-        files, notes = expand_paths(names)
+        files, locations, notes = expand_paths(names)
         for note in notes:
             warn(labelled(_label(note), "skipped_table"), errors.LoadWarning)
-        folders = tuple(os.path.join(name, b"") for name in names if os.path.isdir(name))
         self.parts += (Part(Kind.FILE, readable(os.fsdecode(file)), _label(file), settings,
-                            body_name if files == names else None,
-                            is_listed=file.startswith(folders)) for file in files)
+                            location=_label(location))
+                       for file, location in zip(files, locations, strict=True))
 
-    def _add_items(self, data: Iterable[Any], settings: Options, body_name: str | None) -> None:
+    def _add_items(self, data: Iterable[Any], settings: Options, is_alone: bool) -> None:
         items = iter(data)
         first = list(itertools.islice(items, 1))
         if first and _is_input(first[0]):
             for are_paths, group in itertools.groupby(itertools.chain(first, items), _is_path):
                 if are_paths:
-                    self._add_paths(list(group), settings, None)
+                    self._add_paths(list(group), settings)
                 else:
                     for item in group:
-                        self.add(item, settings, None)
+                        self.add(item, settings, is_alone=False)
             return
         rows = []
         for number, row in enumerate(itertools.chain(first, items), 1):
             if not hasattr(row, "keys"):
                 raise errors.TypeCheckError(f"row {number} is not a mapping")
             rows.append(dict(row))
-        self.parts.append(
-            Part(Kind.DICTIONARIES, rows, self._name_of(data, body_name), settings, body_name))
+        self.parts.append(Part(Kind.DICTIONARIES, rows, self._name_of(data, is_alone), settings))
 
-    def _name_of(self, data: Any, body_name: str | None) -> str:
-        return f"<{type(data).__name__}>" if body_name else f"<input {len(self.parts) + 1}>"
+    def _name_of(self, data: Any, is_alone: bool) -> str:
+        return f"<{type(data).__name__}>" if is_alone else f"<input {len(self.parts) + 1}>"
 
-    def _add_object(self, data: Any, settings: Options, body_name: str | None) -> None:
-        kind, name = _kind_of(data), self._name_of(data, body_name)
+    def _add_object(self, data: Any, settings: Options, is_alone: bool) -> None:
+        kind, name = _kind_of(data), self._name_of(data, is_alone)
+        location = ""
         if kind is Kind.NETWORK:
             settings = {"undirected": "no" if data.is_directed() else "yes", **settings}
-            body_name = None
-            data = Network(data, settings.pop("type", None), settings.pop("edge_type", None))
+            label = settings.pop("type", settings.pop("table_name", None))
+            data = Network(data, label, settings.pop("edge_type", None))
         elif kind is Kind.PANDAS:
-            data = _arrow_input.with_index(data, self._infers)
+            data = _arrow_input.with_index(data, self.infers)
         elif kind is Kind.POLARS:
             data = data.lazy().collect()
         elif isinstance(data, io.IOBase):
             if _is_path(own := getattr(data, "name", "")) and own:
                 # gzip.open() has the name of the compressed file.
-                name = re.sub(r"\.(gz|zst|bz2|xz)$", "", _label(os.fsencode(own)))
+                location = "" if own == "<stdin>" else _label(os.fsencode(own))
+                name = re.sub(r"\.(gz|zst|bz2|xz)$", "", location or name)
             data = self._spooled(_content_of(data))
         elif kind is None:
             data = self._spooled(_arrow_input.reader_stream(data))
-        self.parts.append(Part(kind or Kind.FILE, data, name, settings, body_name))
+        self.parts.append(Part(kind or Kind.FILE, data, name, settings, location=location))

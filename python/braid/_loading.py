@@ -11,16 +11,14 @@ from typing import Any
 from . import _progress, _records, errors
 from ._backend import Options, Response
 from ._command import Command, Source, fields_of
-from ._inputs import Inputs, Kind, Part, readable, split_options
+from ._inputs import REPEATABLE, Input, Inputs, Kind, Part, readable, split_options
 from ._rows import Plan, Receipt, Step
-from ._sources import Target, earlier_sources, sources_of
+from ._sources import sources_of
 from ._wording import labelled, warn
 
 Send = Callable[[Command], Response]
-_SMALL_LOAD_ROWS = 1 << 18
-_MEMORY_PER_FRAME_BYTE = 2.5
-"""The loader uses about two thirds of its limit at a time."""
-_MEBIBYTES_MIN, _MEBIBYTES_DEFAULT = 72, 1024
+Repeat = Callable[[Callable[[], Options]], Options]
+"""Calls a load until its conflicts are answered."""
 
 
 def schema_text(schema: str | os.PathLike[str]) -> str:
@@ -79,100 +77,67 @@ def run(send: Send, fields: Options, sources: list[Source]) -> Options:
     return dict(send(command).decoded())
 
 
-def _memory_for(parts: list[Part], fields: Options) -> str | None:
-    """A limit in proportion to large frames, where it changes only how soon the loader spills."""
-    sizes = [size for part in parts if (size := part.frame_size())]
-    if (len(sizes) < len(parts) or sum(rows for rows, _ in sizes) <= _SMALL_LOAD_ROWS
-            or fields.get("mode") != "append"
-            or with_rejects(fields).keys() & {"memory", "rejects"}):
-        return None
-    mebibytes = int(_MEMORY_PER_FRAME_BYTE * sum(size for _, size in sizes)) >> 20
-    return f"{max(mebibytes, _MEBIBYTES_MIN)}M" if mebibytes < _MEBIBYTES_DEFAULT else None
-
-
-def _lacks_type(part: Part) -> bool:
-    return part.settings.get("type") is None and part.kind is not Kind.NETWORK
-
-
-def _has_missing_keys(part: Part, mode: str | None) -> bool:
-    """An older server cannot read these as a table."""
-    return mode == "merge" and part.kind is Kind.DICTIONARIES and any(
-        row.keys() != part.data[0].keys() for row in part.data)
-
-
-def _left_to_engine(inputs: Inputs, infer: bool | None, mode: str | None) -> list[str]:
-    """The values of the field `auto`. With types, "rows" only reveals an older server."""
-    parts, lacks_type = inputs.parts, any(map(_lacks_type, inputs.parts))
-    applies = {
-        "infer": infer is None and (lacks_type or inputs.has_mapping or len(parts) > 1),
-        "rows": not infer and (len(parts) == 1 and parts[0].body_name if lacks_type
-                               else any(_has_missing_keys(part, mode) for part in parts)),
-        "tables": (inputs.has_mapping and not lacks_type and not inputs.has_exact_types
-                   and (not infer or inputs.is_refresh))}
-    return [choice for choice in applies if applies[choice]]
-
-
-def _run_anywhere(send: Send, fields: Options, sources: list[Source], parts: list[Part],
-                  target: Target) -> Options:
-    """An older server lacks the field `auto`."""
-    try:
-        return run(send, fields, sources)
-    except errors.InvalidError as error:
-        if error.details.get("option") != fields_of("load")["auto"].spelling:
-            raise
-    infers = target.is_inferred and ("tables" in fields["auto"] or any(map(_lacks_type, parts)))
-    if any(_has_missing_keys(part, target.mode) for part in parts):
-        sources = sources_of(parts, target._replace(ignores_plans=True))
-    if not infers and len(parts) == 1 and _lacks_type(parts[0]) and parts[0].name.startswith("<"):
-        sources = [sources[0]._replace(name="<unnamed>")]  # this name gives no type
-    return run(send, {**fields, "auto": None, "infer": infers}, sources)
-
-
-def _run_parts(send: Send, fields: Options, inputs: Inputs, target: Target) -> Options:
-    sources = sources_of(inputs.parts, target)
-    if (not inputs.has_mapping and not any(map(_lacks_type, inputs.parts))
-            and not all(each.settings.get("type") for each in sources)):
-        fields = {**fields, "auto": None}  # records need no plan
-    memory = _memory_for(inputs.parts, fields) if target.saves_memory else None
-    if memory and not target.is_inferred:
-        with contextlib.suppress(errors.ExhaustedError):  # such as one very large row
-            return run(send, {**fields, "memory": memory}, sources)
-    try:
-        return _run_anywhere(send, fields, sources, inputs.parts, target)
-    except errors.IdempotencyConflictError:
-        for earlier, is_whole in earlier_sources(inputs.parts, target):
-            with contextlib.suppress(errors.IdempotencyConflictError):
-                own = {**fields, "auto": None} if is_whole else fields
-                return _run_anywhere(send, own, earlier, inputs.parts, target)
-        raise
-
-
-def _previous_sources(previous: Any, data: Any, inputs: Inputs, target: Target) -> list[Source]:
+def _previous_sources(previous: Any, data: Any, inputs: Inputs) -> list[Source]:
     """The engine reads each with the options of the input at the same place."""
     if isinstance(data, Mapping) and isinstance(previous, Mapping):
         if data.keys() != previous.keys():
             raise errors.InvalidError("previous must have the same keys as the data",
                                       field="previous")
         previous = {key: previous[key] for key in data}
-    old = inputs.enter_context(Inputs(target.infers))
+    old = inputs.enter_context(Inputs(inputs.infers))
     old.add(previous, {})
     if len(old.parts) != len(inputs.parts):
         raise errors.InvalidError(
             f"previous has {len(old.parts)} inputs, and the data has {len(inputs.parts)}",
             field="previous", remedy="give the earlier version of each input, in the same order")
     pairs = enumerate(zip(old.parts, inputs.parts, strict=True), 1)
-    copies = [dataclasses.replace(part, name=f"<previous {number}>", settings=new.settings)
-              for number, (part, new) in pairs]
+    # The engine finds the source of a file that has had another name by that name.
+    own = {part.name for part in inputs.parts}
+    copies = [dataclasses.replace(
+        part, settings=new.settings,
+        name=part.name if part.location and part.name not in own else f"<previous {number}>")
+        for number, (part, new) in pairs]
     # A file that is named twice has one earlier copy.
-    names = [source.name for source in sources_of(inputs.parts, target)]
-    return sources_of([copies[names.index(name)] for name in dict.fromkeys(names)], target)
+    names = [source.name for source in sources_of(inputs.parts)]
+    return sources_of([copies[names.index(name)] for name in dict.fromkeys(names)])
+
+
+def _attempt(send: Send, schema: Callable[[], str], parts: list[Part], fields: Options) -> Options:
+    try:
+        with progress_of(parts):
+            return run(send, fields, sources_of(parts, lambda: schema().startswith("schemaless")))
+    except errors.KeyConflictError as error:
+        if fields.get("mode") == "append":
+            error.details.setdefault("remedy", 'mode="merge" updates existing rows')
+        raise
+    except errors.MergeConflictsError as error:
+        body: Options = error.response.get("result", {"conflicts": []})
+        if fields.get("dry_run") and "outcome" in body:
+            return body
+        error.conflicts = tuple(each for each in _records.conflicts(body) if not each.resolved)
+        raise
+
+
+def stored_inputs(body: Options) -> list[Input]:
+    """Takes the result of the operation `source inputs`."""
+    if "note" in body:
+        warn(body["note"], errors.LoadWarning)
+    inputs = []
+    for each in body["inputs"]:
+        options: Options = {}
+        for name, value in ((option["name"], option["value"]) for option in each["options"]):
+            if name in REPEATABLE:
+                options.setdefault(name, []).append(value)
+            else:
+                options[name] = fields_of("load")[name].is_flag or value
+        inputs.append(Input(each["path"], **options))
+    return inputs
 
 
 def load(send: Send, schema: Callable[[], str], data: Any, infer: bool | None,
-         options: Options, *, saves_memory: bool = False,
-         is_staged: bool = False) -> Receipt:
-    settings, fields = split_options(
-        options, fields_of("load").keys() - {"data", "infer", "auto"} | {"skip_bad_rows"})
+         options: Options, *, is_staged: bool = False, repeat: Repeat | None = None) -> Receipt:
+    own = fields_of("load").keys() - {"data", "infer", "no_infer"}
+    settings, fields = split_options(options, own | {"skip_bad_rows"})
     if not isinstance(fields.get("rejects", False), bool):
         raise errors.InvalidError("a load from Python writes no file of rejected rows",
                                   remedy="pass skip_bad_rows=True, and read receipt.bad_rows")
@@ -181,28 +146,14 @@ def load(send: Send, schema: Callable[[], str], data: Any, infer: bool | None,
     mode = fields.get("mode")
     with Inputs(bool(infer), is_refresh=mode == "refresh") as inputs:
         inputs.add(data, settings)
-        if not inputs.parts:
-            raise errors.InvalidError("the dictionary has no inputs")
+        inputs.require_any()
         if not is_staged:
             inputs.name_by_type(is_required=inputs.is_refresh and "source" not in fields)
-        fields |= {"infer": bool(infer), "auto": _left_to_engine(inputs, infer, mode)}
-        target = Target(functools.cache(schema), bool(infer), "infer" in fields["auto"], mode,
-                        saves_memory, "tables" in fields["auto"])
+        fields |= {"infer": bool(infer), "no_infer": infer is not None and not infer}
         if "previous" in fields:
-            fields["previous"] = _previous_sources(fields["previous"], data, inputs, target)
-        if fields["auto"]:
+            fields["previous"] = _previous_sources(fields["previous"], data, inputs)
+        if repeat is not None:
             inputs.copy_pipes()
-        try:
-            with progress_of(inputs.parts):
-                body = _run_parts(send, fields, inputs, target)
-        except errors.KeyConflictError as error:
-            if mode == "append":
-                error.details.setdefault("remedy", 'mode="merge" updates existing rows')
-            raise
-        except errors.MergeConflictsError as error:
-            body = error.response.get("result", {"conflicts": []})
-            if not fields.get("dry_run") or "outcome" not in body:
-                error.conflicts = tuple(each for each in _records.conflicts(body)
-                                        if not each.resolved)
-                raise
+        attempt = functools.partial(_attempt, send, schema, inputs.parts, fields)
+        body = attempt() if repeat is None else repeat(attempt)
     return receipt_of(body, inputs.parts)

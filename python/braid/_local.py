@@ -94,7 +94,6 @@ def _connect(location: str, schema: str | None, options: Options) -> _braid.Conn
 
 
 class Local:
-    is_here = True
     leaving_for: str | None = None
     """The graph's path, once `braid.serve` wants the graph or has taken it."""
     has_left = False

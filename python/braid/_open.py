@@ -132,8 +132,17 @@ def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None
     if infer is not None:
         if schema is not None or exist_ok:
             raise InvalidError("infer cannot be used with a schema or with exist_ok")
-        create = functools.partial(init, path, wait=wait, actor=actor, token=token, ca_file=ca_file)
-        return create_loaded(path, create, infer, options)
+        access: Options = {"wait": wait, "actor": actor, "token": token, "ca_file": ca_file}
+        is_server = _server(path, token, ca_file, actor, wait) is not None
+
+        def finish(engine: Local, text: str) -> Graph:
+            if path == ":memory:":
+                return Graph(engine)
+            engine.close()
+            return init(path, text, **access) if is_server else open(path, **access)
+
+        return create_loaded(path, infer, options, {"as": actor or _user(), "wait": wait}, finish,
+                             is_server=is_server)
     if options:
         raise TypeError(f"unexpected keyword argument {min(options)!r} without infer")
     text = "schemaless" if schema is None else schema_text(schema)

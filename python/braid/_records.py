@@ -8,24 +8,22 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import _html, _rows, _wording, errors
+from . import _html, _wording, errors
 from ._braid import parse_rows, to_json
 from ._changes import Change, Conflict, Json
 from ._rows import NO_ROWS, Receipt, Rows
 from ._vectors import brief_repr, complete_repr
 
-# Pickles of earlier releases look for these classes, and for the imported ones, in this module.
-Plan, Step = _rows.Plan, _rows.Step
-
 
 class Side(enum.Enum):
-    """A side of a merge. `braid.OURS` is the target, and `braid.THEIRS` is the source."""
+    """A choice in a conflict: `braid.OURS`, `braid.THEIRS` or `braid.BOTH`."""
 
     OURS = "ours"
     THEIRS = "theirs"
+    BOTH = "both"
 
 
-OURS, THEIRS = Side.OURS, Side.THEIRS
+OURS, THEIRS, BOTH = Side.OURS, Side.THEIRS, Side.BOTH
 
 
 @dataclass(frozen=True)
@@ -73,22 +71,24 @@ class Blame:
 
     Attributes:
         property, value: The property and its value.
-        commit, actor, time, purpose: The commit that set the value. `actor` is None if the name was
-            erased.
+        commit, actor, time, purpose: The commit that set the value, or first found it if that is
+            reverted. `actor` is None if the name was erased, and `commit` if the finder made none.
         merged_by, merge_commit: The actor and the id of the merge that brought the value into this
             branch, or None.
         complete: False if history has expired, so that the value may be older than `commit`.
+        finders: The `actor`, `purpose` and `commit` of each write that set or found the value.
     """
 
     property: str
     value: Any
-    commit: str
+    commit: str | None
     actor: str | None
     time: dt.datetime
     purpose: str | None
     merged_by: str | None
     merge_commit: str | None
     complete: bool
+    finders: list[Json] = field(default_factory=list, repr=False)
 
     __repr__ = brief_repr
     __str__ = complete_repr
@@ -148,12 +148,14 @@ class BuiltOn:
         commits: The ids of its newest 100 commits.
         commit_count: The number of all its commits.
         branches: The open branches that contain the undone work.
+        relied: The ids of those commits that read something that the revert changes.
     """
 
     actors: list[str]
     commits: list[str]
     commit_count: int
     branches: list[str]
+    relied: list[str]
 
 
 @dataclass(frozen=True)
@@ -167,13 +169,11 @@ class MergeResult:
         conflicts: The conflicts that were resolved, and in a dry run also the open ones.
         source_commit: The commit that was merged. Pass that of a dry run as `if_source`.
         combined: The properties that a merge rule combined.
-        equal_updates: The numbers without a merge rule that both sides set to one value. If one is
-            a counter, it has lost increments.
         duplicates: In a dry run, the `count` and the first `pairs` of rows that may be one entity.
         changes: The numbers of changed rows, by type.
         warnings: The texts that were also issued as `QueryWarning`.
         unlisted_conflicts: The number of resolved conflicts that were too many to list.
-        complete: For a revert, False if it could only invert the commit's change. A retry has None.
+        complete: True for a revert, which fails if it cannot be exact.
         built_on: For a revert, the work that may depend on the undone commits.
         request, branch: The number of the merge request that a revert opened, and that request's
             source.
@@ -184,7 +184,6 @@ class MergeResult:
     conflicts: list[Conflict]
     source_commit: str | None = None
     combined: list[Json] = field(default_factory=list, repr=False)
-    equal_updates: list[Json] = field(default_factory=list, repr=False)
     duplicates: Json | None = field(default=None, repr=False)
     changes: list[Json] = field(default_factory=list, repr=False)
     warnings: list[str] = field(default_factory=list, repr=False)
@@ -222,7 +221,8 @@ def moment(time: str | dt.datetime) -> dt.datetime:
 
 def blame(row: Json) -> Blame:
     return Blame(row["property"], row["value"], row["commit"], row["actor"], moment(row["time"]),
-                 row["purpose"], row["merged_by"], row["merge_commit"], row["complete"])
+                 row["purpose"], row["merged_by"], row["merge_commit"], row["complete"],
+                 row["finders"])
 
 
 def commit(row: Json) -> Commit:
@@ -243,15 +243,13 @@ def diff(body: Json) -> Diff:
     return changes
 
 
-def _description(row: Json) -> Json:
-    names = ("subject", "ours_deletes", "theirs_deletes", "can_join", "suggested_rule")
-    return {name: row[name] for name in names if name in row}
-
-
 def conflicts(body: Json) -> list[Conflict]:
+    optional = ("subject", "ours_deletes", "theirs_deletes", "can_join", "suggested_rule",
+                "can_keep_both", "ours_takes_back", "theirs_takes_back")
     return [Conflict(row["conflict"], row["kind"], row.get("type", row.get("edge")), row["id"],
                      row["property"], row["base"], row["ours"], row["theirs"], row["message"],
-                     row["resolution"] is not None, **_description(row))
+                     row["resolution"] is not None,
+                     **{name: row[name] for name in optional if name in row})
             for row in body["conflicts"]]
 
 
@@ -263,17 +261,6 @@ def _with_totals(body: Json) -> Json:
                    for verb in ("inserted", "updated", "deleted")}
 
 
-def _merged(body: Json, listed: list[Conflict], source: str | None) -> MergeResult:
-    for text in body.get("warnings", ()):
-        _wording.warn(text, errors.QueryWarning)
-    return MergeResult(
-        body["outcome"], receipt(body), listed, source, body.get("combined", []),
-        body.get("equal_updates", []), body.get("duplicates"), body.get("changes", []),
-        body.get("warnings", []), body.get("unlisted_conflicts", 0), body.get("complete"),
-        BuiltOn(**body["built_on"]) if "built_on" in body else None, body.get("request"),
-        body.get("branch") if "request" in body else None)
-
-
 def refresh_receipt(body: Json) -> Receipt:
     for text in body["result_warnings"]:
         _wording.warn(text, errors.QueryWarning)
@@ -281,12 +268,13 @@ def refresh_receipt(body: Json) -> Receipt:
     vars(made).update(
         outcome=body["outcome"], conflicts=tuple(conflicts({"conflicts": []} | body)),
         changes=tuple(body.get("changes", ())), request=body.get("request"),
+        changed_rows=tuple(body.get("changed_rows", ())),
         branch=body.get("branch") if body.get("request") else None)
     return made
 
 
 def command_merge(run: Callable[[], Any], dry_run: bool = False) -> MergeResult:
-    """Runs a command that merges, whose result differs from that of the route."""
+    """Runs a command that merges."""
     try:
         body = run()
     except errors.MergeConflictsError as error:
@@ -295,12 +283,12 @@ def command_merge(run: Callable[[], Any], dry_run: bool = False) -> MergeResult:
         if not dry_run:
             error.conflicts = tuple(each for each in conflicts(body) if not each.resolved)
             raise
-    return _merged(_with_totals(body) if dry_run else body, conflicts(body), body["source"])
-
-
-def merge_result(body: Json) -> MergeResult:
-    return _merged(body if "receipt" in body else _with_totals(body), [
-        Conflict(row["conflict"], row["kind"], row["type_name"], row["entity_id"], row["property"],
-                 row["base"], row["ours"], row["theirs"], row["message"], row["resolved"],
-                 **_description(row))
-        for row in body["merge_conflicts"]], body.get("source_commit_id"))
+    for text in body.get("warnings", ()):
+        _wording.warn(text, errors.QueryWarning)
+    return MergeResult(
+        body["outcome"], receipt(_with_totals(body) if dry_run else body), conflicts(body),
+        body["source"], body.get("combined", []),
+        body.get("duplicates"), body.get("changes", []), body.get("warnings", []),
+        body.get("unlisted_conflicts", 0), body.get("complete"),
+        BuiltOn(**body["built_on"]) if "built_on" in body else None, body.get("request"),
+        body.get("branch") if "request" in body else None)

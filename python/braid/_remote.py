@@ -129,7 +129,6 @@ def statement_fields(text: str, params: Params | None, options: Options) -> Opti
 class RoutedStatements(abc.ABC):
     """Runs statements through the routes of another process."""
 
-    is_here = False
 
     @abc.abstractmethod
     def _post(self, route: str, fields: Options, write: Options | None,

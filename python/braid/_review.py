@@ -122,7 +122,7 @@ class Readiness:
         conflicts: The first 1,000 conflicts.
         conflict_count: The number of all conflicts.
         changes, schema: What the merge would change in the target's rows and in its schema.
-        combined, equal_updates, duplicates, warnings: As in `MergeResult`.
+        combined, duplicates, warnings: As in `MergeResult`.
     """
 
     ready: bool
@@ -134,7 +134,6 @@ class Readiness:
     changes: list[Json]
     schema: list[Json]
     combined: list[Json] = field(default_factory=list, repr=False)
-    equal_updates: list[Json] = field(default_factory=list, repr=False)
     duplicates: Json | None = field(default=None, repr=False)
     warnings: list[str] = field(default_factory=list, repr=False)
 
@@ -306,13 +305,14 @@ class MergeRequest(RequestSummary):
         """
         return self._merge("merge", write, commit=self._head(), delete_branch=delete_source)
 
-    def update(self, *, strategy: Literal["ours", "theirs"] | None = None,
+    def update(self, *, strategy: Literal["ours", "theirs"] | None = None, keep_both: bool = False,
                **write: str | int | None) -> MergeResult:
         """Merges the target into the source. Only conflicts end the approvals.
 
         Args:
             strategy: Decides every conflict. `"ours"` keeps the values of the source, and
                 `"theirs"` those of the target.
+            keep_both: Keeps both sides in every stale conflict, which no strategy decides.
 
         Returns:
             The outcome and the receipt.
@@ -320,7 +320,8 @@ class MergeRequest(RequestSummary):
         Raises:
             MergeConflictsError: There are conflicts, and no strategy.
         """
-        return self._merge("update", write, commit=self.commit, strategy=strategy)
+        return self._merge("update", write, commit=self.commit, strategy=strategy,
+                           keep_both=keep_both or None)
 
     def _merge(self, step: str, write: Options, **fields: Any) -> MergeResult:
         return _records.command_merge(lambda: self._write(step, write, typed_values=True, **fields))

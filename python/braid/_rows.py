@@ -369,6 +369,7 @@ class Receipt:
         bad_rows: The rows that a load skipped. Each has its `text`, its `error`, and details such
             as `file` and `line`.
         outcome, conflicts, changes: For a refresh, as in `MergeResult`.
+        changed_rows: For a dry run of a refresh, the first 100 rows that its sources have changed.
         request, branch: For a refresh of a protected branch, the merge request that it opened, and
             that request's source.
     """
@@ -392,6 +393,7 @@ class Receipt:
     outcome: ClassVar[str | None] = None
     conflicts: ClassVar[tuple[Conflict, ...]] = ()
     changes: ClassVar[tuple[Json, ...]] = ()
+    changed_rows: ClassVar[tuple[Json, ...]] = ()
     request: ClassVar[int | None] = None
     branch: ClassVar[str | None] = None
 

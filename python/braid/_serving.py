@@ -4,6 +4,7 @@
 import atexit
 import contextlib
 import os
+import pathlib
 import re
 import weakref
 
@@ -124,17 +125,22 @@ class Server:
                                       remedy="call braid.serve(server.path) in the other process")
 
 
+def _is_created(path: str) -> bool:
+    with contextlib.suppress(OSError):
+        return b"state: initialising" not in pathlib.Path(path, "FORMAT").read_bytes()
+    return False
+
+
 def _create_if_missing(path: str, actor: str | None) -> None:
     """Does not wait for the lock, which the winner of a race may already have given to a server."""
-    marker = os.path.join(path, "FORMAT")
     for is_last in [False] * (10 * WAIT_SECONDS) + [True]:
-        if os.path.exists(marker):
+        if _is_created(path):
             return
         try:
             Local(path, "schemaless", {"actor": actor, "wait_ms": 100}).close()
         except errors.Error as error:
             is_race = isinstance(error, errors.LockedError) and not is_last
-            if not is_race and not os.path.exists(marker):
+            if not is_race and not _is_created(path):
                 raise
 
 

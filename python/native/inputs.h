@@ -125,7 +125,7 @@ inline py::dict command_fields(const std::string& name) {
   for (const ops::Operation& row : ops::all_operations()) {
     if (row.name != name) continue;
     for (const ops::Field& field : row.fields) {
-      if (field.is_local && !field.is_file()) continue;
+      if (field.is_local && !field.is_file() && row.name != "init") continue;
       fields[py::str(field.name)] = py::make_tuple(field.spelled(), field.is_flag(),
                                                    api::file_setting(row, field.name) != nullptr);
     }
@@ -149,7 +149,11 @@ inline void bind_inputs(py::module_& scope) {
     const std::vector<std::string> names = strings_in(given);
     const load::InputPaths found = unwrap(
         without_gil([&] { return load::expand_input_paths(env::posix_file_system(), names); }));
-    return py::make_tuple(list_of_bytes(found.files), list_of_bytes(found.notes));
+    std::vector<std::string> locations;
+    for (const std::string& file : found.files)
+      locations.push_back(file == "-" ? file : found.locations.at(file));
+    return py::make_tuple(list_of_bytes(found.files), list_of_bytes(locations),
+                          list_of_bytes(found.notes));
   });
 }
 

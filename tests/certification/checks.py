@@ -258,9 +258,9 @@ def tidy(program, folder):
 
 
 def stored_part(family, answer):
-    """What a retry must repeat. The log does not store the conflicts that were resolved, nor the
-    commits that a revert or cherry-pick compared, nor what an undo found about later work."""
-    unstored = {"conflicts"} if family.source else {"conflicts", "base", "source"}
+    """What a retry must repeat. A cleanup removes the resolved conflicts, the commits that a
+    revert or cherry-pick compared, and what an undo found about later work. The retry warns."""
+    unstored = {"conflicts"} if family.source else {"conflicts", "base", "source", "warnings"}
     if family.name == "revert":
         unstored |= {"complete", "built_on"}
     return {name: value for name, value in answer.items() if name not in unstored}

@@ -48,8 +48,8 @@ def noise(seed, length):
 # from then on whoever comes next finishes the change.
 HUGE = noise(0, 5_400_000)
 
-# Recovers the log, and adds nothing to it.
-IDLE_WRITER = ["mutate", "graph", "--json", "-e", 'query q() { delete City where slug = "none" }']
+# Recovers the log, and adds nothing to it. A statement that read rows would log its footprint.
+IDLE_WRITER = ["mutate", "graph", "--json", "-e", "UNWIND [] AS slug CREATE (:City {slug: slug})"]
 CONFLICT = "<conflict>"  # in a command: the id of the pending merge's only conflict
 
 

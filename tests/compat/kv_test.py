@@ -147,7 +147,10 @@ class Format2(StoredGraph):
         log = ("log", "g", "--domain", "kv")
         commits = dict(zip(self.column("key", *log), self.column("commit", *log), strict=True))
         for key, command, data in make.STEPS:
-            if key in make.RECEIPTS:
+            if key == "staged":  # its digest covers the blanks around the statement
+                error = self.write(*make.arguments(key, command), data=data, status=4)
+                self.assertEqual(error["code"], "idempotency_conflict")
+            elif key in make.RECEIPTS:
                 receipt = self.write(*make.arguments(key, command), data=data)
                 self.assertEqual((receipt["replayed"], receipt["commit"], receipt["scope_version"],
                                   receipt["existed"]),

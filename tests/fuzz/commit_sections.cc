@@ -14,6 +14,7 @@
 #include "storage/schema/catalog.h"
 #include "storage/state/keys.h"
 #include "storage/table/change_set.h"
+#include "storage/table/commit_footprint.h"
 #include "storage/table/effects.h"
 #include "storage/table/erased_rows.h"
 #include "storage/table/marks.h"
@@ -24,8 +25,8 @@
 #include "txn/commit/receipt.h"
 #include "txn/commit/record.h"
 #include "txn/commit/revision_change.h"
-#include "txn/merge/refresh_history.h"
-#include "txn/write/suppliers.h"
+#include "txn/load/refresh_history.h"
+#include "txn/load/suppliers.h"
 
 namespace braid {
 namespace {
@@ -98,12 +99,20 @@ void check_transaction_section(std::uint8_t pick, std::string_view bytes) {
       const auto entry = table::mark_version_prefix({1}, {1}, table::MarkKind::kReplayed, 1);
       if (const auto read = table::marks_of_entry(entry + state::version_suffix({1}), bytes))
         require(table::replays_in(read->front().detail).size() <= bytes.size());
+      if (const auto footprint = table::decode_footprint(bytes))
+        require(*table::decode_footprint(encode(*footprint)) == *footprint);
+      if (const auto finding = table::Finding::decode(bytes))
+        require(table::Finding::decode(finding->encode()).ok());
       if (const auto inputs = write::Suppliers::decode(bytes))
         require(*write::Suppliers::decode(inputs->encode()) == *inputs);
       if (const auto ids = write::decode_supplier_ids(bytes))
         require(write::encode_supplier_ids(*ids) == bytes);
-      if (const auto traced = write::parse_input_trace("inputs=" + base::hex(bytes)))
-        require(traced->size() <= bytes.size());
+      for (const std::string prefix : {"inputs=", "sources="}) {
+        for (const std::string& text : {base::hex(bytes), std::string(bytes)}) {
+          if (const auto traced = write::LoadTrace::decode(prefix + text))
+            require(traced->inputs.size() <= bytes.size());
+        }
+      }
       if (const auto version = merge::SourceVersion::decode(bytes))
         require(merge::SourceVersion::decode(version->encode())->commit == version->commit);
       const auto joined = commit::decode_joined_rows(bytes);

@@ -46,7 +46,6 @@ void check_script(const engine::SentText& sent) {
       check_error(script->placed(writes.error(), i));
     std::string storage;
     BRAID_ASSERT(engine::identified(script->statement(i), storage).digested.has_value());
-    BRAID_ASSERT(!engine::released_texts(script->statement(i)).empty());
   }
 }
 

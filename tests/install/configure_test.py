@@ -43,13 +43,6 @@ class Configure(unittest.TestCase):
         for name in ("prefix", "bin", "CPackConfig.cmake"):
             self.assertFalse((self.build / name).exists(), name)
 
-    def test_retired_options_only_warn(self):
-        retired = ("BRAID_STATIC", "BRAID_JEMALLOC", "BRAID_LAYOUT")
-        output = self.run_tool("cmake", "-GNinja", "-B.", "-S", ROOT, "-DBRAID_TESTS=OFF",
-                               *(f"-D{name}=ON" for name in retired))
-        for name in retired:
-            self.assertIn(f"{name} is retired", output)
-
     def test_a_release_build_optimises_by_folder_and_links_cold_code_last(self):
         self.run_tool("cmake", "-GNinja", "-B.", "-S", ROOT, "-DBRAID_TESTS=OFF",
                       CXXFLAGS="", CMAKE_BUILD_TYPE="")
@@ -60,7 +53,7 @@ class Configure(unittest.TestCase):
                 sources = re.findall(r'"(.*)"', pathlib.Path(unit[2]).read_text())
                 levels |= dict.fromkeys(sources, unit[1])
         expected = {"storage/table/image.cc": "-O3", "query/runtime/pipeline.cc": "-O3",
-                    "txn/commit/sequencer.cc": "-O2", "txn/merge/merge_operation.cc": "-O2",
+                    "txn/commit/sequencer.cc": "-O2", "txn/revise/merge_operation.cc": "-O2",
                     "txn/maintenance/image_writer.cc": "-O2", "txn/maintenance/cleanup.cc": "-Og",
                     "server/bolt/session.cc": "-O3", "server/cluster/cluster.cc": "-Og"}
         self.assertEqual({name: levels[name] for name in expected}, expected)

@@ -70,10 +70,13 @@ def _attributes(node: ast.ClassDef) -> dict[str, str]:
     return {name: kind for name, kind in found.items() if name.isidentifier() and name[0] != "_"}
 
 
-def _methods(node: ast.ClassDef) -> list[ast.FunctionDef]:
-    return sorted((each for each in node.body
+def _methods(value: type) -> list[tuple[ast.FunctionDef, type]]:
+    """Each has the class that defines it, which may be a base that the package does not export."""
+    owners = [value, *(base for base in value.__mro__ if base.__module__.startswith("braid._")
+                       and base is not value and not hasattr(sys.modules["braid"], base.__name__))]
+    return sorted(((each, owner) for owner in owners for each in _definition(owner).body
                    if isinstance(each, ast.FunctionDef) and not each.name.startswith("_")),
-                  key=lambda method: method.name)
+                  key=lambda method: method[0].name)
 
 
 class _Writer:
@@ -85,7 +88,7 @@ class _Writer:
         self._values = values
         self._headings = {name for name, value in values.items() if inspect.isclass(value)}
         self._headings |= {f"{name}.{method.name}" for name in self._headings
-                           for method in _methods(_definition(values[name]))}
+                           for method, _ in _methods(values[name])}
         self._headings |= {f"braid.{name}" for name in values if inspect.isfunction(values[name])}
         common = docstring(_definition(values["Graph"])).entries(_COMMON)
         self._common = {name for names, _ in common for name in names}
@@ -146,7 +149,7 @@ class _Writer:
     def kind(self, level: int, name: str) -> None:
         value = self._values[name]
         node = _definition(value)
-        described, methods = docstring(node), _methods(node)
+        described, methods = docstring(node), _methods(value)
         self._open(level, name, described)
         notes = []
         if bases := [each.__name__ for each in value.__bases__
@@ -166,15 +169,15 @@ class _Writer:
         if len(methods) > 3:
             self.page.add(table(["Member", "Description"], (
                 [link(f"{name}.{each.name}", code(each.name)), self.summary(each)]
-                for each in methods)))
+                for each, _ in methods)))
         if common := described.entries(_COMMON):
             self.page.heading(level + 1, _COMMON)
             self.page.add(table(["Argument", "Description"],
                                 ([codes(names), self.text(text)] for names, text in common)))
-        for method in methods:
-            self.function(level + 1, f"{name}.{method.name}", method, value.__module__)
-            if others := [other for other, member in vars(value).items()
-                          if other != method.name and member is vars(value)[method.name]]:
+        for method, owner in methods:
+            self.function(level + 1, f"{name}.{method.name}", method, owner.__module__)
+            if others := [other for other, member in vars(owner).items()
+                          if other != method.name and member is vars(owner)[method.name]]:
                 self.page.add(f"Other names of this method: {codes(others)}.")
 
     def summary(self, node: ast.FunctionDef) -> str:

@@ -44,14 +44,17 @@ Budget::Budget(const env::Clock& clock, Limits limits)
   if (limits_.pool) limits_.memory_bytes = std::min(limits_.memory_bytes, limits_.pool->bytes_max);
 }
 
-Budget::Budget(Budget& parent, Cancellation stop)
+Budget::Budget(Budget& parent, Cancellation stop, std::uint64_t memory_bytes)
     : clock_(parent.clock_),
       parent_(&parent),
-      limits_{parent.limits_.memory_bytes, 0, std::move(stop)},
+      limits_{std::min(parent.limits_.memory_bytes, memory_bytes), 0, std::move(stop)},
       began_ns_(0) {}
 
 Status Budget::hold_shared(std::uint64_t bytes, std::uint64_t held) {
-  if (parent_ != nullptr) return parent_->hold(bytes);
+  if (parent_ != nullptr) {
+    BRAID_TRY(parent_->hold(bytes));
+    return held > limits_.memory_bytes ? Status(exhausted(held)) : Unit{};
+  }
   env::work_bytes() += bytes;
   const std::uint64_t pooled = limits_.pool ? limits_.pool->bytes_used += bytes : 0;
   const std::uint64_t own = add_to_share(limits_.pool, bytes);

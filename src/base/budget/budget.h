@@ -40,8 +40,9 @@ class Budget {
     const char* subject = "query";
   };
   Budget(const env::Clock& clock, Limits limits);
-  /// For another thread of the same statement, which `stop` ends early.
-  Budget(Budget& parent, Cancellation stop);
+  /// For another thread of the same statement, which `stop` ends early, or for a part of the work
+  /// that may hold only `memory_bytes`.
+  Budget(Budget& parent, Cancellation stop, std::uint64_t memory_bytes = UINT64_MAX);
   ~Budget() {
     if (const std::uint64_t held = held_bytes_; held >= kSharedBytes) release(held);
   }

@@ -68,14 +68,12 @@ Status RangeLocks::lock_file(Sharing sharing) {
   return checked(status);
 }
 
-void RangeLocks::unlock_file() { ::flock(descriptor_, LOCK_UN); }
-
 Status RangeLocks::lock_directory(Sharing sharing) {
   const bool is_exclusive = sharing == Sharing::kExclusive;
   BRAID_TRY(lock_byte(is_exclusive ? 0 : 1));
   BRAID_ASSIGN(const auto other, first_locked(0, is_exclusive ? 2 : 1));
   if (other) return locked_error(path_, "");
-  return lock_file(Sharing::kShared);  // conflicts with the exclusive flock of earlier releases
+  return lock_file(Sharing::kShared);  // lets flock(1) keep writers out during a copy
 }
 
 }  // namespace braid::env

@@ -33,7 +33,6 @@ class RangeLocks final : public FileLock {
   /// flock(2). NFS makes it a lock of all bytes, and refuses an exclusive one unless the file is
   /// open for writing.
   Status lock_file(Sharing sharing);
-  void unlock_file();
   /// A directory cannot be opened for writing. Each holder takes a shared lock and then looks for
   /// a conflicting holder, so two simultaneous attempts may both fail. Close it after a failure.
   Status lock_directory(Sharing sharing);

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(util LIBS OpenSSL::Crypto PkgConfig::xxhash ${ISAL_LIBRARY})
+braid_layer(util LIBS OpenSSL::Crypto PkgConfig::xxhash PkgConfig::simdjson PkgConfig::utf8proc ${ISAL_LIBRARY})

@@ -32,9 +32,8 @@ TEST(WarningTable, OnlySevenNotesMayLeaveSomethingOut) {
 TEST(WarningTable, OnlyDoubtsOfIdentityAndMergesAccompanyAWrite) {
   EXPECT_THAT(
       codes_of_class(warning_codes::kOpenDoubt),
-      testing::UnorderedElementsAre("assumed_source", "unknown_source", "doubled_rows",
-                                    "matched_rows", "planned_key", "dropped_column", "empty_table",
-                                    "equal_numbers", "negative_sum", "picked_refresh"));
+      testing::UnorderedElementsAre("unknown_source", "doubled_rows", "matched_rows", "planned_key",
+                                    "doubtful_version", "empty_table", "picked_refresh"));
 }
 
 TEST(Warning, ItsTextEndsWithItsClassAndCode) {
@@ -44,7 +43,7 @@ TEST(Warning, ItsTextEndsWithItsClassAndCode) {
   EXPECT_EQ(warning.message(), "no node has the label `a [b: c]`");
   EXPECT_EQ(warning.code(), "unknown_label");
   EXPECT_EQ(warning.warning_class(), WarningClass::kNote);
-  EXPECT_EQ(note("negative_sum", "x").warning_class(), WarningClass::kDoubt);
+  EXPECT_EQ(note("picked_refresh", "x").warning_class(), WarningClass::kDoubt);
 }
 
 TEST(Warning, AReceivedTextWithoutALabelHasNoCode) {

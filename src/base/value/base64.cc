@@ -1,65 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/value/base64.h"
 
-#include <array>
-#include <cstdint>
+#include <climits>
+
+#include <openssl/evp.h>
 
 namespace braid::columnar {
-namespace {
-
-constexpr std::string_view kAlphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-constexpr std::uint8_t kNone = 0xFF;
-
-constexpr std::array<std::uint8_t, 256> kDigits = [] {
-  std::array<std::uint8_t, 256> digits{};
-  digits.fill(kNone);
-  for (std::size_t i = 0; i < kAlphabet.size(); ++i) {
-    digits[static_cast<std::uint8_t>(kAlphabet[i])] = static_cast<std::uint8_t>(i);
-  }
-  return digits;
-}();
-
-std::uint32_t byte_at(std::string_view bytes, std::size_t i) {
-  return i < bytes.size() ? static_cast<std::uint8_t>(bytes[i]) : 0;
-}
-
-}  // namespace
 
 void append_base64(std::string& out, std::string_view bytes) {
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    const std::uint32_t group =
-        byte_at(bytes, i) << 16 | byte_at(bytes, i + 1) << 8 | byte_at(bytes, i + 2);
-    const std::size_t left = bytes.size() - i;
-    out += kAlphabet[group >> 18];
-    out += kAlphabet[group >> 12 & 63];
-    out += left > 1 ? kAlphabet[group >> 6 & 63] : '=';
-    out += left > 2 ? kAlphabet[group & 63] : '=';
+  constexpr std::size_t kPieceBytes = std::size_t{3} << 20U;
+  for (std::size_t at = 0; at < bytes.size(); at += kPieceBytes) {
+    const std::string_view piece = bytes.substr(at, kPieceBytes);
+    const std::size_t begin = out.size();
+    out.resize(begin + ((piece.size() + 2) / 3 * 4));  // OpenSSL also writes the terminator
+    EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data() + begin),
+                    reinterpret_cast<const unsigned char*>(piece.data()),
+                    static_cast<int>(piece.size()));
   }
 }
 
 std::optional<std::string> parse_base64(std::string_view text) {
-  if (text.size() % 4 != 0) return std::nullopt;
-  std::size_t padding = 0;
-  while (padding < 2 && padding < text.size() && text[text.size() - 1 - padding] == '=') ++padding;
-  const std::size_t digits = text.size() - padding;
-  std::string out;
-  out.reserve(text.size() / 4 * 3);
-  std::uint32_t group = 0;
-  unsigned bits = 0;
-  for (std::size_t i = 0; i < digits; ++i) {
-    const std::uint8_t digit = kDigits[static_cast<std::uint8_t>(text[i])];
-    if (digit == kNone) return std::nullopt;
-    group = group << 6 | digit;
-    bits += 6;
-    if (bits >= 8) {
-      bits -= 8;
-      out += static_cast<char>(static_cast<std::uint8_t>(group >> bits));
-      group &= (1U << bits) - 1;
-    }
-  }
-  if (group != 0) return std::nullopt;  // stray bits: another text has the same bytes
-  return out;
+  if (text.size() % 4 != 0 || text.size() > INT_MAX) return std::nullopt;
+  std::string out(text.size() / 4 * 3, '\0');
+  EVP_DecodeBlock(reinterpret_cast<unsigned char*>(out.data()),
+                  reinterpret_cast<const unsigned char*>(text.data()),
+                  static_cast<int>(text.size()));
+  out.resize(out.size() - (text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0));
+  // OpenSSL accepts several texts for the same bytes.
+  std::string again;
+  append_base64(again, out);
+  return again == text ? std::optional(std::move(out)) : std::nullopt;
 }
 
 }  // namespace braid::columnar

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// The calendar: proleptic Gregorian, as ISO 8601 prescribes. Algorithms days_from_civil and
-// civil_from_days: Howard Hinnant, https://howardhinnant.github.io/date_algorithms.html
+// The calendar: proleptic Gregorian, as ISO 8601 prescribes.
 #include <algorithm>
 #include <limits>
 #include <optional>
 #include <utility>
 
+#include <fmt/compile.h>
+
+#include "base/temporal/calendar.h"
 #include "base/util/assert.h"
 #include "base/util/quoting.h"
 #include "base/value/value_text.h"
@@ -15,62 +17,22 @@ namespace {
 
 constexpr std::int64_t kDayMs = 86'400'000;
 
-using Civil = CalendarDay;
-
-std::int64_t days_from_civil(Civil civil) {
-  const std::int64_t year = civil.month <= 2 ? civil.year - 1 : civil.year;
-  const std::int64_t era = (year >= 0 ? year : year - 399) / 400;
-  const std::int64_t year_of_era = year - era * 400;
-  const std::int64_t month_from_march = (civil.month + 9) % 12;
-  const std::int64_t day_of_year = (153 * month_from_march + 2) / 5 + civil.day - 1;
-  const std::int64_t day_of_era =
-      year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-  return era * 146'097 + day_of_era - 719'468;
-}
-
-Civil civil_from_days(std::int64_t days) {
-  const std::int64_t shifted = days + 719'468;
-  const std::int64_t era = (shifted >= 0 ? shifted : shifted - 146'096) / 146'097;
-  const std::int64_t day_of_era = shifted - era * 146'097;
-  const std::int64_t year_of_era =
-      (day_of_era - day_of_era / 1'460 + day_of_era / 36'524 - day_of_era / 146'096) / 365;
-  const std::int64_t day_of_year =
-      day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-  const std::int64_t month_from_march = (5 * day_of_year + 2) / 153;
-  Civil civil;
-  civil.day = static_cast<unsigned>(day_of_year - (153 * month_from_march + 2) / 5 + 1);
-  civil.month =
-      static_cast<unsigned>(month_from_march < 10 ? month_from_march + 3 : month_from_march - 9);
-  civil.year = year_of_era + era * 400 + (civil.month <= 2 ? 1 : 0);
-  return civil;
+CalendarDay civil_from_days(std::int64_t days) {
+  const auto [year, month, day] = temporal::civil_date(days);
+  return {year, static_cast<unsigned>(month), static_cast<unsigned>(day)};
 }
 
 std::int64_t days_of(DateTime time) { return time.ms / kDayMs - (time.ms % kDayMs < 0 ? 1 : 0); }
 
 unsigned days_in_month(std::int64_t year, unsigned month) {
-  constexpr unsigned kDays[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-  const bool leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-  return month == 2 && leap ? 29 : kDays[month - 1];
+  return static_cast<unsigned>(temporal::month_start(year, month + 1) -
+                               temporal::month_start(year, month));
 }
 
-void append_padded(std::string& out, std::uint64_t value, std::size_t width) {
-  const std::string digits = std::to_string(value);
-  if (digits.size() < width) out.append(width - digits.size(), '0');
-  out += digits;
-}
-
-void append_date(std::string& out, std::int64_t days) {
-  const Civil civil = civil_from_days(days);
-  if (civil.year >= 0 && civil.year <= 9999) {
-    append_padded(out, static_cast<std::uint64_t>(civil.year), 4);
-  } else {
-    out += civil.year < 0 ? '-' : '+';
-    append_padded(out, static_cast<std::uint64_t>(civil.year < 0 ? -civil.year : civil.year), 6);
-  }
-  out += '-';
-  append_padded(out, civil.month, 2);
-  out += '-';
-  append_padded(out, civil.day, 2);
+std::string day_text(std::int64_t days) {
+  const auto [year, month, day] = temporal::civil_date(days);
+  if (year < 0 || year > 9999) return fmt::format("{:+07}-{:02}-{:02}", year, month, day);
+  return fmt::format(FMT_COMPILE("{:04}-{:02}-{:02}"), year, month, day);
 }
 
 /// Reads from the front of a text.
@@ -134,7 +96,7 @@ std::optional<std::int64_t> scan_date(Scanner& scanner) {
   if (!month || *month == 0 || !scanner.skip('-')) return std::nullopt;
   const auto day = scanner.number_up_to(2, days_in_month(*year, *month));
   if (!day || *day == 0) return std::nullopt;
-  return days_from_civil({*year, *month, *day});
+  return temporal::month_start(*year, *month) + *day - 1;
 }
 
 enum class Fraction : std::uint8_t { good, malformed, too_fine };
@@ -225,31 +187,12 @@ std::optional<Date> date_of(DateTime time) {
   return Date{static_cast<std::int32_t>(days)};
 }
 
-std::string to_text(Date date) {  // V3: years beyond four digits too
-  std::string out;
-  append_date(out, date.days);
-  return out;
-}
+std::string to_text(Date date) { return day_text(date.days); }  // V3: years beyond four digits too
 
 std::string to_text(DateTime time) {
-  std::int64_t day = time.ms / kDayMs;
-  std::int64_t ms = time.ms % kDayMs;
-  if (ms < 0) {  // floor: a time before the epoch belongs to the day that it follows
-    ms += kDayMs;
-    --day;
-  }
-  std::string out;
-  append_date(out, day);
-  const auto part = [&](char before, std::int64_t value, std::size_t width) {
-    out += before;
-    append_padded(out, static_cast<std::uint64_t>(value), width);
-  };
-  part('T', ms / 3'600'000, 2);
-  part(':', ms / 60'000 % 60, 2);
-  part(':', ms / 1'000 % 60, 2);
-  part('.', ms % 1'000, 3);
-  out += 'Z';
-  return out;
+  const std::int64_t ms = (time.ms % kDayMs + kDayMs) % kDayMs;
+  return fmt::format(FMT_COMPILE("{}T{:02}:{:02}:{:02}.{:03}Z"), day_text(days_of(time)),
+                     ms / 3'600'000, ms / 60'000 % 60, ms / 1'000 % 60, ms % 1'000);
 }
 
 Result<Date> parse_date(std::string_view text) {

@@ -8,6 +8,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/assert.h"
+#include "base/util/escapes.h"
 #include "base/util/utf8.h"
 
 namespace braid::columnar {
@@ -40,36 +41,6 @@ std::size_t plain_run_end(std::string_view text, std::size_t from) {
 
 bool is_high_surrogate(std::uint32_t unit) { return unit >= 0xD800 && unit <= 0xDBFF; }
 bool is_low_surrogate(std::uint32_t unit) { return unit >= 0xDC00 && unit <= 0xDFFF; }
-
-/// Four digits that read_hex4 has accepted.
-std::uint32_t hex4(std::string_view text) {
-  std::uint32_t unit = 0;
-  for (const char c : text.substr(0, 4)) {
-    unit = unit << 4 | static_cast<std::uint32_t>(base::hex_digit(c));
-  }
-  return unit;
-}
-
-/// Appends what the escape at the front of `text` says; returns its size. Requires: a valid one.
-std::size_t append_escape(std::string& out, std::string_view text) {
-  switch (text[1]) {
-    case 'b': out += '\b'; return 2;
-    case 'f': out += '\f'; return 2;
-    case 'n': out += '\n'; return 2;
-    case 'r': out += '\r'; return 2;
-    case 't': out += '\t'; return 2;
-    case 'u': break;
-    default: out += text[1]; return 2;
-  }
-  const std::uint32_t unit = hex4(text.substr(2));
-  if (!is_high_surrogate(unit)) {
-    base::append_utf8(out, unit);
-    return 6;
-  }
-  const std::uint32_t low = hex4(text.substr(8));
-  base::append_utf8(out, 0x10000 + ((unit - 0xD800) << 10) + (low - 0xDC00));
-  return 12;
-}
 
 }  // namespace
 
@@ -285,7 +256,7 @@ bool JsonCursor::read_hex4(std::size_t at, std::uint32_t& unit) {
     if (base::hex_digit(here()) < 0) return fail(at, "\\u takes four hexadecimal digits");
     ++position_;
   }
-  unit = hex4(text_.substr(position_ - 4));
+  unit = base::parse_number<std::uint32_t>(text_.substr(position_ - 4, 4), 16).value_or(0);
   return true;
 }
 
@@ -338,7 +309,10 @@ void JsonCursor::string(const JsonToken& token, std::string& out) const {
     const std::size_t run = std::min(text.find('\\', at), text.size());
     out += text.substr(at, run - at);
     at = run;
-    if (at < text.size()) at += append_escape(out, text.substr(at));
+    if (at == text.size()) return;
+    const base::CodePoint escape = base::decode_escape(text.substr(at));
+    base::append_utf8(out, escape.value);
+    at += std::max<std::size_t>(escape.size, 1);
   }
 }
 

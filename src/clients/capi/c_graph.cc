@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The C functions that use a graph.
+#include "base/util/utf8.h"
 #include "braid/schemaless.h"
 #include "clients/capi/c_handles.h"
 #include "formats/json/json.h"
@@ -149,7 +150,7 @@ braid_error* braid_load_file(braid_graph* graph, const char* path, const char* f
                              const braid_options* options, braid_result** out) {
   return c_make({graph, path}, out, [&]() -> Result<ResultPointer> {
     BRAID_ASSIGN(Value::Object given, json_object(fields));
-    if (json::find(given, "mode") == nullptr) json::set(given, "mode", "append");
+    if (json::find(given, "name") == nullptr) json::set(given, "name", base::well_formed(path));
     return route_result(graph, {"load/file", std::move(given), LoadSource::from_file(path)},
                         options);
   });

@@ -307,6 +307,10 @@ Result<Written> Connection::execute(const Statement& statement, const Parameters
 
 Result<local::RouteResponse> Connection::call(local::RouteRequest request, local::Options options) {
   return run(options, [&](Shared& shared) {
+    request.replace_graph = [&](const std::string& schema) -> Result<Graph> {
+      BRAID_ASSIGN(shared.graph, open_graph(":memory:", schema, options));
+      return shared.graph;
+    };
     return local::call_route(shared.graph, shared.location, std::move(request), options);
   });
 }

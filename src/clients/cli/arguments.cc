@@ -21,6 +21,7 @@
 #include "clients/cli/misspelling.h"
 #include "clients/cli/result_help.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/refresh.h"
 #include "engine/operations/text/text.h"
 
 namespace braid::cli {
@@ -267,6 +268,13 @@ std::string assign_positionals(WordList words, WordList trailing, const Surround
     trailing.insert(trailing.begin(), words.begin(), words.end());
     words.clear();
   }
+  if (const Field* const list = command.find(ops::kRefreshedSources.name);
+      list != nullptr && list->is_positional) {
+    // With BRAID_GRAPH, only --graph shows that the first word is a source.
+    const bool has_graph = !words.empty() && !arguments.has(ops::kGraphOption);
+    trailing.insert(trailing.begin(), words.begin() + (has_graph ? 1 : 0), words.end());
+    words.resize(has_graph ? 1 : 0);
+  }
   if (words.size() > count)
     return fmt::format("too many arguments: {}", printable_location(words.back()));
   if (command.find(ops::kGraphArgument.name) != nullptr) {
@@ -295,6 +303,7 @@ std::string assign_positionals(WordList words, WordList trailing, const Surround
 }
 
 void set_file_groups(std::vector<ops::FileGroup> groups, Arguments& arguments) {
+  if (const auto directory = env::real_env().files.canonical(".")) arguments.directory = *directory;
   const Field* const list = file_list_of(arguments.operation());
   if (list == nullptr) return;
   if (groups.empty())
@@ -304,7 +313,6 @@ void set_file_groups(std::vector<ops::FileGroup> groups, Arguments& arguments) {
     files.insert(files.end(), group.files.begin(), group.files.end());
   if (!files.empty()) arguments.set(*list, std::move(files));
   arguments.file_groups = std::move(groups);
-  if (const auto directory = env::real_env().files.canonical(".")) arguments.directory = *directory;
 }
 
 std::string check_combination(const Arguments& arguments) {

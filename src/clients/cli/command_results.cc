@@ -9,12 +9,6 @@ namespace {
 
 using enum Form;
 
-constexpr Member kInitialised[] = {
-    {"graph", kText, "The new graph has this location."},
-    maybe_with(kReceipt),
-    {"schema", maybe(kText), "This schema was inferred from the files."},
-    {"plan", maybe(kObjects), "The load of the files took these steps.", kPlanStep}};
-
 constexpr Member kNotCopied[] = {
     {"kind", kText, "The item is of this kind, such as constraint, index or setting."},
     {"name", kText, "It has this name."},
@@ -185,10 +179,6 @@ constexpr Member kRecovered[] = {
 constexpr Member kAttemptEnded[] = {kItemId, kItemAttempt, kItemState, kItemReason};
 
 constexpr Declaration kDeclared[] = {
-    {"init", kOne,
-     "Returns an object with graph, commit and version. With --infer, it has the whole receipt of "
-     "the load, the schema and the plan.",
-     kInitialised},
     {"copy", kOne,
      "Returns an object that describes the copy. The copy of a Bolt database has only the "
      "members graph, commit, nodes, edges, constraints, indexes and not_copied.",

@@ -37,14 +37,14 @@ class Context final : public ops::Call {
   /// This is for a command that opens the graph by other means.
   /// A failure is only a note: the commit is durable, and a nonzero exit status would make scripts
   /// repeat it. The exception is `io_error` if the log file itself is lost.
-  Status close(Graph& graph) const;
+  Status close(Graph& graph) const override;
 
   bool holds_graph() const override { return false; }
   LoadSource stream_input(const std::string& path) override;
   Result<std::string> read_input(const std::string& path, std::size_t size_bytes_max) override;
   /// Keeps the order of `names`, except that the parts of a table (X.csv, X_1.csv, X_2.csv) are put
   /// together and in order. `not_found` for a pattern or directory without files.
-  Result<std::vector<std::string>> expand_inputs(std::vector<std::string> names) const override;
+  Result<load::InputPaths> expand_inputs(std::vector<std::string> names) const override;
   env::FileSystem& files() const override { return console_.files(); }
   Result<engine::OutputTarget*> output_files() override { return &output_files_; }
   Result<std::unique_ptr<ops::Rejects>> open_rejects(

@@ -7,29 +7,9 @@
 #include "engine/operations/table.h"
 
 namespace braid::cli {
-namespace {
-
-struct Alias {
-  std::string_view name;
-  std::string_view command;
-  /// The command that follows it in the help.
-  std::string_view next;
-  std::string_view example;
-};
-
-constexpr Alias kCommandAliases[] = {
-    {"merge", "branch merge", "revert", "braid merge shop.braid trial --into main --dry-run"},
-    {"activity", "requests", "requests", "braid activity list shop.braid"},
-    {"activity list", "requests list", "requests", "braid activity list shop.braid"},
-    {"activity cancel", "requests cancel", "requests",
-     "braid activity cancel shop.braid 5f0c2a9e41d7b386"}};
-
-}  // namespace
-
 const Command& without_alias(const Commands& commands, const Command& command) {
-  const auto* const alias = std::ranges::find(kCommandAliases, command.name, &Alias::name);
-  return *std::ranges::find(
-      commands, alias == std::end(kCommandAliases) ? command.name : alias->command, &Command::name);
+  return *std::ranges::find(commands, command.name == "merge" ? "branch merge" : command.name,
+                            &Command::name);
 }
 
 Commands::iterator position_of(Commands& commands, std::string_view name) {
@@ -51,13 +31,11 @@ const Commands& all_commands() {
 #define BRAID_EXTEND(name, next) name##_group::declare(commands);
     BRAID_COMMAND_EXTENSIONS(BRAID_EXTEND)
 #undef BRAID_EXTEND
-    for (const Alias& alias : kCommandAliases) {
-      Command copy = *position_of(commands, alias.command);
-      copy.name = alias.name;
-      copy.examples = {alias.example};
-      copy.access = {};  // it has no route of its own
-      commands.insert(position_of(commands, alias.next), std::move(copy));
-    }
+    Command merge = *position_of(commands, "branch merge");
+    merge.name = "merge";
+    merge.examples = {"braid merge shop.braid trial --into main --dry-run"};
+    merge.access = {};  // it has no route of its own
+    commands.insert(position_of(commands, "revert"), std::move(merge));
     return commands;
   }();
   return kAll;

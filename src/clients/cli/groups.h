@@ -12,12 +12,12 @@
 // Each group with the command that follows it in the help; "" stands for the end.
 // clang-format off
 #define BRAID_COMMAND_GROUPS(X) \
-  X(init, "load") X(policy, "recovery") X(identity, "doctor") X(serve, "doctor") \
+  X(refresh, "source") X(policy, "recovery") X(identity, "doctor") X(serve, "doctor") \
   X(studio, "doctor") X(cluster, "doctor") X(queries, "doctor") X(mcp, "doctor") \
   X(shell, "doctor") X(help, "")
 // These extend a group of operations, and are given all commands.
 #define BRAID_COMMAND_EXTENSIONS(X) \
-  X(transaction, "") X(restore_cluster, "") X(copy_bolt, "") X(worker, "")
+  X(init_on_server, "") X(transaction, "") X(restore_cluster, "") X(copy_bolt, "") X(worker, "")
 // clang-format on
 
 namespace braid::cli {

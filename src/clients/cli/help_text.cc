@@ -26,14 +26,14 @@ struct HelpGroup {
 };
 
 constexpr HelpGroup kCommonCommands[] = {
-    {"Load and query your data", "init load query mutate shell studio count schema export"},
+    {"Load and query your data", "init load query mutate refresh shell studio count schema export"},
     {"Branch, review and merge", "branch diff merge request log revert"}};
 
 constexpr HelpGroup kOtherCommands[] = {
-    {"History", "show blame tag cherry-pick feed audit"},
+    {"History", "show blame source tag cherry-pick feed audit"},
     {"Search and analyse", "search embed job projection"},
     {"Build applications", "transaction lint kv blob series work broker outbox"},
-    {"Serve", "serve mcp cluster queries activity requests"},
+    {"Serve", "serve mcp cluster queries activity"},
     {"Control access", "identity policy access fence"},
     {"Back up and copy", "backup backups restore copy"},
     {"Maintain", "doctor optimize cleanup erase erasures"},
@@ -50,8 +50,8 @@ constexpr HelpGroup kOptionGroups[] = {
      "total_row after_gap"},
     {"Columns and values",
      "rename skip_column spaces decimal_mark date_order years_from time_unit truncate_times null "
-     "list_delimiter ids"},
-    {"Refresh", "strategy previous source"},
+     "list_delimiter extended_json ids"},
+    {"Refresh", "strategy previous source accept"},
     {"RDF", "base rdf_graph"},
     {"Commit", "branch from if_commit if_version fence idempotency_key as purpose"},
     {"Limits and storage", "memory objects wait accept_clock"}};

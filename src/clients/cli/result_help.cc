@@ -38,6 +38,7 @@ void add_member_lines(ops::returns::Shape shape, const std::string& indent,
 }  // namespace
 
 const ops::returns::Declaration* declared_result(std::string_view command) {
+  if (command == "refresh") command = "load";  // which it runs
   const auto own = command_results();
   const auto found = std::ranges::find(own, command, &ops::returns::Declaration::operation);
   return found == own.end() ? ops::returns::find_declaration(command) : &*found;

@@ -23,7 +23,7 @@
 #include "storage/table/schemaless_row.h"
 #include "txn/commit/protection.h"
 #include "txn/merge/revision_lock.h"
-#include "txn/merge/schema_operation.h"
+#include "txn/migration/schema_operation.h"
 #include "txn/write/callers_function.h"
 #include "txn/write/progress_counter.h"
 

@@ -80,6 +80,7 @@ Result<MergeOptions> merge_options(Call& call) {
   MergeOptions options{std::move(common)};
   options.branch = call.text("target", "main");
   options.delete_source = call.flag("delete_branch");
+  options.keep_both = call.flag("keep_both");
   options.strategy = ops::enum_named<MergeStrategy>(ops::kStrategyNames, call.text("strategy"));
   if (call.field("if_source") != nullptr) {
     const std::optional<Ulid> id = Ulid::parse(call.text("if_source"));
@@ -138,6 +139,7 @@ void add_merge_routes(Routes& routes) {
   const Fields options{
       choice("strategy", {std::begin(ops::kStrategyNames), std::end(ops::kStrategyNames)},
              "How conflicts are handled; fail by default"),
+      flag("keep_both", "Keep both sides in every stale conflict"),
       text("if_source", "Merge only if the source is at this commit"),
       flag("delete_branch", "Delete the source"),
       flag("dry_run", "Report the outcome and change nothing"),
@@ -155,10 +157,9 @@ void add_merge_routes(Routes& routes) {
       list(object("merge_conflicts", {}, "The conflicts that were resolved")),
       list(object("changes", {}, "The totals by type")),
       list(object("combined", {}, "The properties that a merge rule combined")),
-      list(object("equal_updates", {}, "Numbers without a rule that both sides set alike")),
       object("duplicates", {}, "Of a dry run: rows that are likely to be one entity"),
       shape::integer("unlisted_conflicts", "Resolved conflicts that were too many to list"),
-      list(text("warnings", "Such as a sum that has turned negative")),
+      list(text("warnings", "The warnings of the merge")),
       omitted_vectors_field()};
   routes.push_back({.name = "branches_merge",
                     .method = "POST",

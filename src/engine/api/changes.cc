@@ -188,21 +188,19 @@ Result<bool> PageRoom::take(const Value& entry) {
 }
 
 std::string seal_page_token(const Call& call, const std::string& binding, const PageToken& token) {
-  return call.seal_cursor(
-      "page" + binding,
-      fmt::format("{}_{}_{}{}{}", token.from, token.to, token.offset,
-                  token.position.empty() ? "" : "_", swap_url_signs(token.position)));
+  return call.seal_cursor("position" + binding, fmt::format("{}_{}_{}", token.from, token.to,
+                                                            swap_url_signs(token.position)));
 }
 
 Result<PageToken> open_page_token(const Call& call, const std::string& binding) {
   if (call.field("page_token") == nullptr) return PageToken{};
-  BRAID_ASSIGN(const std::string text, call.open_cursor("page" + binding, call.text("page_token")));
+  BRAID_ASSIGN(const std::string text,
+               call.open_cursor("position" + binding, call.text("page_token")));
   auto parts = split_trimmed(text, '_');
-  parts.resize(4);
-  const auto offset = base::parse_number<std::uint64_t>(parts[2]);
-  if (!offset) return bad_field("page_token", "is not a token of this route");
-  return PageToken{std::string(parts[0]), std::string(parts[1]), *offset,
-                   swap_url_signs(std::string(parts[3]))};
+  if (parts.size() > 3) return bad_field("page_token", "is not a token of this route");
+  parts.resize(3);
+  return PageToken{std::string(parts[0]), std::string(parts[1]),
+                   swap_url_signs(std::string(parts[2]))};
 }
 
 Value shown_change(Call& call, RowDiff row, const schema::Schema& types) {
@@ -266,7 +264,6 @@ Result<bool> add_changes(Value::Object& body, Call& call, engine::DiffCursor& cu
   if (page.is_at_start() && !cursor.summary().schema.empty())
     json::set(body, "schema_changes", schema_change_list(cursor.summary()));
   room.spend(body);
-  BRAID_TRY(cursor.skip(std::exchange(page.offset, 0)));
   const bool has_nodes = call.flag("endpoints");
   PageNodes nodes;
   for (Value::List changes;;) {

@@ -49,12 +49,10 @@ class PageRoom {
 struct PageToken {
   std::string from = {};
   std::string to = {};
-  /// The rows to skip. Only the tokens of release 0.1.0 have any.
-  std::uint64_t offset = 0;
   /// Of the DiffCursor.
   std::string position = {};
 
-  bool is_at_start() const { return offset == 0 && position.empty(); }
+  bool is_at_start() const { return position.empty(); }
 };
 std::string seal_page_token(const Call& call, const std::string& binding, const PageToken& token);
 /// Empty without the field `page_token`.

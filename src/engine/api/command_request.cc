@@ -125,9 +125,15 @@ Result<CommandRequest> request_of(const ops::Operation& command, const Value::Ob
   arguments.file_groups.emplace_back();
   arguments.set(ops::kJson);
   const bool* const is_base64 = columnar::find_field_as<bool>(fields, "base64");
+  const Value yes = true;
   for (const ops::Field& option : command.fields) {
-    const Value* const value =
+    const Value* value =
         is_json_field(command, option) ? columnar::find_field(fields, option.name) : nullptr;
+    // `header: false` means `no_header: true`.
+    if (option.name.starts_with("no_")) {
+      const bool* const opposite = columnar::find_field_as<bool>(fields, option.name.substr(3));
+      if (opposite != nullptr && !*opposite) value = &yes;
+    }
     if (value == nullptr || (value->is_null() && option.type != ops::FieldType::kJson)) continue;
     if (is_base64 != nullptr && *is_base64 && is_file_value(command, option)) {
       BRAID_TRY(add_inline_input(option, *value, "base64", request));

@@ -11,14 +11,9 @@
 namespace braid::api {
 
 std::vector<std::string_view> split_trimmed(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  parts.reserve(8);  // the router splits each path
-  for (;;) {
-    const std::size_t end = text.find(separator);
-    parts.push_back(base::trim_blanks(text.substr(0, end)));
-    if (end == std::string_view::npos) return parts;
-    text.remove_prefix(end + 1);
-  }
+  std::vector<std::string_view> parts = base::split_at(text, separator);
+  std::ranges::transform(parts, parts.begin(), base::trim_blanks);
+  return parts;
 }
 
 std::string bare_media_type(std::string_view value) {

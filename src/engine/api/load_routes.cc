@@ -1,133 +1,127 @@
 // SPDX-License-Identifier: Apache-2.0
-// /load, /load/ndjson and /load/file.
-#include <span>
+// /load, /load/ndjson and /load/file: the operation `load` with one input and OmniGraph's response.
+#include <memory>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "braid/input.h"
+#include "engine/api/command_routes.h"
 #include "engine/api/header_values.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
-#include "engine/operations/input_options.h"
+#include "engine/operations/common_fields.h"
 #include "engine/operations/reports.h"
-#include "engine/operations/vector_fields.h"
-#include "engine/operations/words.h"
+#include "engine/operations/table.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
 namespace {
 
-/// How the rows of any input become nodes or edges.
-shape::Fields row_option_fields() {
-  using shape::choice, shape::flag, shape::integer, shape::list, shape::text;
-  return {text("type", "The node or edge type of all rows"),
-          text("from_column", "The column with an edge's source"),
-          text("to_column", "The column with an edge's target"),
-          text("from_type", "The node type of the sources, if the edge type has several"),
-          text("to_type", "The node type of the targets, if the edge type has several"),
-          text("id_column", "The column that identifies a row"),
-          choice("ids", {"braid", "omnigraph"}, "How JSON Lines records write keys as ids"),
-          list(text("rename", "COLUMN=PROPERTY")),
-          list(text("skip", "A column that is not loaded")),
-          flag("create_nodes", "Create missing endpoints"),
-          choice("undirected", {"yes", "no"}, "Whether the edges have no direction"),
-          text("list_delimiter", "Separates the elements of a list; a semicolon by default"),
-          choice("decimal_mark", {".", ","}, "The decimal mark; detected by default"),
-          choice("date_order", {"detect", "dmy", "mdy"},
-                 "Whether the day or the month is first in 01/02/2026"),
-          integer("years_from", "The first of the 100 years that a two-digit year can mean"),
-          flag("truncate_times", "Drop the part of a time that its property cannot hold"),
-          choice("time_unit", {"default", "days", "s", "ms", "us", "ns", "digits"},
-                 "The unit of an integer in a Date or DateTime; digits is YYYYMMDD"),
-          flag("foreign_key", "Read only the endpoints, and skip rows with a null endpoint"),
-          flag("skip_dangling", "With foreign_key, skip rows whose endpoint does not exist")};
-}
+/// These routes have other names for three fields of the operation.
+constexpr std::pair<std::string_view, std::string_view> kOwnNames[] = {
+    {"input_format", "format"}, {"skip_column", "skip"}, {"rejects", "skip_bad_rows"}};
 
-/// How an input other than JSON Lines is read.
-shape::Fields format_option_fields() {
-  using shape::choice, shape::flag, shape::integer, shape::list, shape::text;
-  return {choice("format",
-                 {"detect", "json", "csv", "parquet", "arrow", "graphml", "gexf", "gml", "mtx",
-                  "sqlite", "xlsx"},
-                 "Detected from the content by default"),
-          text("json_rows", "The member that holds the array of rows"),
-          text("delimiter", "The CSV field delimiter, or tab; detected by default"),
-          text("encoding", "The text encoding, such as windows-1252; detected by default"),
-          flag("header", "Whether the CSV has a header"),
-          list(text("columns", "The names of the CSV columns")),
-          list(text("null", "A CSV field that means null")),
-          text("table", "The table of a database, the sheet of a workbook, or nodes or edges"),
-          flag("quotes", "Whether double quotes enclose CSV fields"),
-          integer("skip_lines", "The number of lines or rows above the header"),
-          choice("total_row", {"keep", "skip"}, "For a row of totals; detected by default"),
-          choice("after_gap", {"keep", "skip"}, "For the rows of a sheet after a gap in its table"),
-          flag("skip_hyperedges", "Leave out the hyperedges of a graph file"),
-          choice("spaces", {"trim", "keep"}, "For spaces around an unquoted CSV field")};
-}
-
-Result<InputOptions> file_options(const Call& call) {
-  InputOptions input;
-  input.values.ids = call.presets().ids;
-  for (const shape::Field& field : shape::join(row_option_fields(), format_option_fields())) {
-    std::string_view name = field.name;
-    std::vector<std::string> values = call.texts(name);
-    if (call.flag(name) && name != "quotes") values = {""};
-    if (const auto number = call.integer(name)) values = {std::to_string(*number)};
-    if (name == "format") name = "input_format";
-    if (name == "skip") name = "skip_column";
-    for (const std::string& value : values) {
-      if (name == "list_delimiter" && value.size() == 1) {  // also a line end or a quote
-        input.values.list_delimiter = value.front();
-        continue;
-      }
-      const std::string problem = ops::apply_input_field(name, value, input);
-      if (!problem.empty()) return bad_field(field.name, "is not valid: " + problem);
+/// The options of an input, and the fields of the operation that concern neither further files nor
+/// RDF.
+shape::Fields load_fields(const ops::Operation& load) {
+  shape::Fields fields;
+  for (Field field : fields_of(load)) {
+    if (file_setting(load, field.name) == nullptr &&
+        !base::is_one_of(field.name,
+                         {"branch", "from", "mode", "infer", "dry_run", "rejects", "given_vectors",
+                          "allow_empty", "source", "strategy", "accept"}))
+      continue;
+    for (const auto& [name, own] : kOwnNames) {
+      if (field.name == name) field.name = own;
     }
+    if (field.name == "mode")
+      field = shape::choice("mode", {"append", "merge", "replace", "overwrite", "refresh"},
+                            "How existing rows are treated; append by default. A refresh applies "
+                            "what has changed since the last version of `source`");
+    if (field.name == "quotes")
+      field = shape::flag("quotes", "Whether double quotes enclose CSV fields");
+    if (field.name == "format" || field.name == "date_order") field.choices.emplace_back("detect");
+    if (field.name == "time_unit") field.choices.emplace_back("default");
+    field.is_list = field.is_list || field.name == "columns";
+    if (field.name != "no_header") fields.push_back(std::move(field));
   }
-  if (call.field("header") != nullptr) input.csv.has_header = call.flag("header");
-  if (call.field("quotes") != nullptr) input.csv.has_quotes = call.flag("quotes");
-  input.csv.columns = call.texts("columns");  // a name may contain a comma
-  return input;
+  fields.push_back(
+      shape::text("name", "The name of the file, which can give the type of its rows"));
+  return fields;
 }
 
-/// What a load reports while it runs.
-struct LoadNotes {
-  Value::List warnings;
-  Value::List bad_rows;
-  std::uint64_t bad_row_count = 0;
-};
+Value::Object operation_fields(const Call& call, const ops::Operation& load) {
+  Value::Object given = json::object({{"yes", true}});
+  if (call.presets().ids == IdStyle::kOmniGraph) json::set(given, "ids", "omnigraph");
+  for (const ops::Field& field : load.fields) {
+    std::string_view name = field.name;
+    for (const auto& [other, own] : kOwnNames) name = name == other ? own : name;
+    const Value* const value = field.is_file() || field.is_local ? nullptr : call.field(name);
+    if (value == nullptr || *value == Value("") ||
+        (!field.choices.empty() && (*value == Value("detect") || *value == Value("default"))))
+      continue;
+    json::set(given, field.name, *value);
+  }
+  if (call.field("quotes") != nullptr)
+    json::set(given, "quotes", call.flag("quotes") ? "yes" : "no");
+  if (const Value* const names = call.field("columns"))
+    json::set(given, "columns", json::to_text(*names));
+  return given;
+}
 
-Result<LoadOptions> load_options(Call& call, LoadNotes& notes) {
-  BRAID_ASSIGN(WriteOptions common, call.write_options());
-  LoadOptions options{std::move(common)};
-  options.mode = ops::enum_named<LoadMode>(ops::kLoadModeNames, call.text("mode", "merge"));
-  if (call.staging()) options.branch = call.text("branch", call.staging()->branch);
-  options.from = call.text("from");
-  options.dry_run = call.flag("dry_run");
-  options.skip_bad_rows = call.flag("skip_bad_rows");
-  options.given_vectors = call.flag("given_vectors");
-  options.allow_empty = call.flag("allow_empty");
-  options.warn = [&](const LoadWarning& warning) {
-    Value::Object entry = json::object({{"kind", warning.kind},
-                                        {"message", call.for_caller(warning.marked)},
-                                        {"line", warning.line},
-                                        {"column", warning.column},
-                                        {"code", warning.kind},
-                                        {"class", std::string(name_of(warning.warning_class))}});
-    // The table of a file that has several, or the name that the request gave.
-    if (warning.file != "<body>" && warning.file != "<data>" && !warning.file.empty())
-      json::set(entry, "file", warning.file);
-    notes.warnings.emplace_back(std::move(entry));
-  };
-  options.bad_row = [&](const BadRow& row) -> Status {
-    if (++notes.bad_row_count > kBadRowsReported) return Unit{};
-    const Error error = call.for_caller(row.error);
+/// Keeps what the operation reports, for the response of these routes.
+class LoadCall final : public ServedCall {
+ public:
+  using ServedCall::ServedCall;
+
+  void add_bad_row(const Error& cause) {
+    if (++bad_row_count > kBadRowsReported) return;
+    const Error error = outer().for_caller(cause);
     Value::Object entry = json::object({{"error", error.message()}});
     for (const auto& [name, value] : error.details()) json::set(entry, name, value);
-    notes.bad_rows.emplace_back(std::move(entry));
-    return Unit{};
+    listed_rows.emplace_back(std::move(entry));
+  }
+
+  /// The members of the result that only a refresh has.
+  Value::Object refreshed;
+  mutable Value::List warnings;
+  Value::List listed_rows;
+  std::uint64_t bad_row_count = 0;
+
+ private:
+  struct Skipped final : ops::Rejects {
+    explicit Skipped(LoadCall& to) : owner(&to) {}
+    Status add(const BadRow& row) override {
+      owner->add_bad_row(row.error);
+      return Unit{};
+    }
+    LoadCall* owner;
   };
-  return options;
-}
+
+  Result<std::unique_ptr<ops::Rejects>> open_rejects(
+      const std::string& /*name*/, const std::vector<std::string>& /*inputs*/) override {
+    return std::unique_ptr<ops::Rejects>(std::make_unique<Skipped>(*this));
+  }
+  void notify(const ops::Notice& notice) const override {
+    if (json::find(notice.value, "kind") == nullptr) return;
+    Value::Object entry = json::object({{"message", json::value_in(notice.value, "warning")}});
+    for (const char* const name : {"kind", "line", "column", "code", "class"})
+      json::set(entry, name, json::value_in(notice.value, name));
+    // It is the table of a file that has several, or the name that the request gave.
+    const std::string file = json::text_in(notice.value, "file");
+    if (!base::is_one_of(file, {"", "<body>", "<data>"})) json::set(entry, "file", file);
+    warnings.emplace_back(std::move(entry));
+  }
+  Status send(ops::Reply reply) override {
+    if (json::find(reply.value, "outcome") == nullptr) return Unit{};
+    for (const char* const name : {"outcome", "conflicts", "changed_rows", "request", "branch"}) {
+      if (const Value* const value = json::find(reply.value, name))
+        json::set(refreshed, name, *value);
+    }
+    return Unit{};
+  }
+  Status send_bytes(std::string_view /*bytes*/) override { return Unit{}; }
+};
 
 void add_loaded_types(Value::Object& body, Call& call, const Receipt& receipt,
                       const std::string& branch) {
@@ -146,72 +140,65 @@ void add_loaded_types(Value::Object& body, Call& call, const Receipt& receipt,
   json::set(body, "embedding_generation", Value());
 }
 
-Status run_load(Call& call, LoadSource source, InputOptions input) {
+Status run_load(Call& call, LoadSource source, bool is_csv = false) {
+  const ops::Operation& row = *ops::row_named("load");
+  BRAID_TRY(call.write_options());  // checks the headers
+  Value::Object given = operation_fields(call, row);
+  if (is_csv && json::find(given, "input_format") == nullptr)
+    json::set(given, "input_format", "csv");
+  BRAID_ASSIGN(CommandRequest request, request_of(row, given));
   source.name = call.text("name", source.name);
-  LoadNotes notes;
-  BRAID_ASSIGN(const LoadOptions options, load_options(call, notes));
-  const bool is_new_branch = !options.from.empty() && !options.dry_run &&
+  request.inputs.lend(source);
+  request.arguments.set(row.named("data"), {source.name});
+  request.arguments.file_groups.push_back({{source.name}, {}});
+  BRAID_TRY(apply_caller(call, request.arguments));
+  BRAID_TRY(request.arguments.check_together());
+  const WriteOptions options = ops::write_options_of(request.arguments);
+  const std::string from = call.text("from");
+  const bool is_new_branch = !from.empty() && !call.flag("dry_run") &&
                              call.is_allowed({Action::kRead, options.branch}) &&
                              !call.graph().read(options.branch);
-  const Result<Receipt> receipt = call.load(call.graph(), {source.with(std::move(input))}, options);
-  if (!receipt) {
-    if (notes.bad_rows.empty()) return receipt.error();
-    return call.reply_error(receipt.error(), json::object({{"bad_rows", notes.bad_rows}}));
+  LoadCall load(call, request);
+  if (const Status done = row.run(load); !done) {
+    for (const Error& error : load.bad_rows()) load.add_bad_row(error);
+    if (!load.refreshed.names.empty()) return call.reply_error(done.error(), load.refreshed);
+    if (load.listed_rows.empty()) return done.error();
+    return call.reply_error(done.error(), json::object({{"bad_rows", load.listed_rows}}));
   }
+  const Receipt& receipt = load.receipt();
   Value::Object body =
       json::object({{"uri", graph_uri(call)},
                     {"branch", options.branch},
-                    {"base_branch", ops::text_or_null(options.from)},
-                    {"branch_created", is_new_branch && !receipt->replayed},
-                    {"mode", call.text("mode", "merge")},
-                    {"total_entities", receipt->nodes_inserted + receipt->nodes_updated +
-                                           receipt->edges_inserted + receipt->edges_updated}});
-  add_loaded_types(body, call, *receipt, options.branch);
-  add_receipt(body, *receipt, options);
-  json::set(body, "warnings", std::move(notes.warnings));
-  json::set(body, "rows_skipped", notes.bad_row_count);
-  json::set(body, "bad_rows", std::move(notes.bad_rows));
+                    {"base_branch", ops::text_or_null(from)},
+                    {"branch_created", is_new_branch && !receipt.replayed},
+                    {"mode", call.text("mode", "append")},
+                    {"total_entities", receipt.nodes_inserted + receipt.nodes_updated +
+                                           receipt.edges_inserted + receipt.edges_updated}});
+  add_loaded_types(body, call, receipt, options.branch);
+  add_receipt(body, receipt, options);
+  for (std::size_t i = 0; i < load.refreshed.names.size(); ++i)
+    json::set(body, load.refreshed.names[i], load.refreshed.values[i]);
+  json::set(body, "warnings", std::move(load.warnings));
+  json::set(body, "rows_skipped", load.bad_row_count);
+  json::set(body, "bad_rows", std::move(load.listed_rows));
   return call.reply(std::move(body));
 }
 
 Status handle_load(Call& call) {
-  BRAID_ASSIGN(InputOptions input, file_options(call));
-  return run_load(call, LoadSource::from_text("<data>", call.text("data")), std::move(input));
-}
-
-Status handle_load_ndjson(Call& call) {
-  BRAID_ASSIGN(InputOptions input, file_options(call));
-  return run_load(call, call.body(), std::move(input));
+  return run_load(call, LoadSource::from_text("<data>", call.text("data")));
 }
 
 Status handle_load_file(Call& call) {
-  BRAID_ASSIGN(InputOptions input, file_options(call));
   const std::string* const media = call.header("content-type");
-  if (input.format == InputFormat::kDetect && media != nullptr &&
-      bare_media_type(*media) == kCsvMedia)
-    input.format = InputFormat::kCsv;
-  return run_load(call, call.body(), std::move(input));
+  return run_load(call, call.body(), media != nullptr && bare_media_type(*media) == kCsvMedia);
 }
 
 }  // namespace
 
 void add_load_routes(Routes& routes) {
-  using shape::Fields, shape::branch, shape::choice, shape::flag, shape::integer, shape::join,
-      shape::list, shape::nullable, shape::object, shape::required, shape::text;
-  // A refresh has fields and results of its own, which /commands/load has.
-  const auto modes = std::span(ops::kLoadModeNames).first(std::size(ops::kLoadModeNames) - 1);
-  const Fields common{
-      branch(),
-      text("from", "Create the branch from this revision if it does not exist"),
-      choice("mode", {modes.begin(), modes.end()},
-             "How existing rows are treated; merge by default"),
-      flag("dry_run", "Check the rows and commit nothing"),
-      flag("skip_bad_rows", "Commit the valid rows instead of failing"),
-      flag("given_vectors", ops::kGivenVectorsHelp),
-      flag("allow_empty", "With the mode overwrite, let a table without rows empty its type"),
-      text("name", "The name of the file, which can give the type of its rows")};
-  const Fields of_rows = join(common, row_option_fields());
-  const Fields of_file = join(of_rows, format_option_fields());
+  using shape::Fields, shape::flag, shape::integer, shape::join, shape::list, shape::nullable,
+      shape::object, shape::required, shape::text;
+  const Fields of_file = load_fields(*ops::row_named("load"));
   const Fields loaded{
       required(text("name", "The name of the type")),
       required(integer("entities_loaded", "The number of its rows inserted or updated"))};
@@ -226,33 +213,37 @@ void add_load_routes(Routes& routes) {
       required(list(object("edges", loaded, "The edge types that the commit changed"))),
       nullable(text("embedding_generation", "Always null; OmniGraph's clients expect it")),
       list(object("warnings", {}, "Each has a code, a class, a message, a line and a column")),
+      text("outcome", "Of a refresh: already_up_to_date or merged"),
+      list(object("conflicts", {}, "The conflicts of a refresh, with their resolutions")),
+      list(object("changed_rows", {}, "The first rows that a dry run of a refresh finds changed")),
+      integer("request", "The merge request that a refresh of a protected branch has opened"),
       integer("rows_skipped", "The number of bad rows that were skipped"),
       list(object("bad_rows", {}, "The errors of the first of those rows"))};
-  Route route{.name = "load",
-              .method = "POST",
-              .path = "/graphs/{graph}/load",
-              .summary = "Load JSON Lines from a string as one commit",
-              .actions = {Action::kChange, Action::kBranchCreate, Action::kRead},
-              .body = Route::Body::kLargeJson,
-              .request = join({required(text("data", "One JSON record on each line"))}, of_file),
-              .response = join(response, receipt_shape()),
-              .operation = "load",
-              .handle = handle_load};
+  Route route{
+      .name = "load",
+      .method = "POST",
+      .path = "/graphs/{graph}/load",
+      .summary = "Load JSON Lines from a string as one commit",
+      .actions = {Action::kChange, Action::kBranchCreate, Action::kRead, Action::kSchemaApply},
+      .body = Route::Body::kLargeJson,
+      .request = join({required(text("data", "One JSON record on each line"))}, of_file),
+      .response = join(response, receipt_shape()),
+      .operation = "load",
+      .handle = handle_load};
   routes.push_back(route);
 
   route.name = "load_ndjson";
   route.path = "/graphs/{graph}/load/ndjson";
   route.summary = "Load a body of JSON Lines as one commit";
   route.body = Route::Body::kBytes;
-  route.request = of_rows;
+  route.request = of_file;
   route.request_types = {std::string(kNdjsonMedia)};
-  route.handle = handle_load_ndjson;
+  route.handle = handle_load_file;
   routes.push_back(route);
 
   route.name = "load_file";
   route.path = "/graphs/{graph}/load/file";
   route.summary = "Load a table, a graph file, a database or a workbook as one commit";
-  route.request = of_file;
   for (const std::string_view media :
        {kBytesMedia, kCsvMedia, kJsonMedia, kParquetMedia, kArrowMedia, kArrowStreamMedia})
     route.request_types.emplace_back(media);
@@ -260,7 +251,6 @@ void add_load_routes(Routes& routes) {
                              {"application/xml", "application/graphml+xml", "application/gexf+xml",
                               "application/vnd.sqlite3",
                               "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"});
-  route.handle = handle_load_file;
   routes.push_back(std::move(route));
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/api/query_response.h"
 
-#include <algorithm>
 #include <iterator>
 #include <utility>
 

@@ -72,6 +72,12 @@ Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName
       BRAID_TRY(store.keep(sizeof(PropertyBlame) + base::memory_of(one.value)));
       out.push_back({std::move(one.property), std::move(one.value), *one.commit,
                      one.merge ? std::optional(*one.merge) : std::nullopt, one.is_complete});
+      for (const history::TracedCommit& finder : one.finders) {
+        BRAID_TRY(store.keep(sizeof(Finder) + finder->purpose.size()));
+        out.back().finders.push_back(
+            {finder->actor, finder->purpose,
+             finder->id == CommitId{} ? std::nullopt : std::optional(finder->id)});
+      }
     }
     return out;
   });

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/env/file_handle.h"
+#include "base/env/file_reader.h"
 #include "base/env/memory_limit.h"
 #include "base/env/real.h"
 #include "base/env/terminal.h"
@@ -17,8 +18,8 @@
 #include "engine/core/load.h"
 #include "engine/core/refresh.h"
 #include "engine/core/snapshot_core.h"
-#include "txn/merge/schema_of_load.h"
-#include "txn/write/load_operation.h"
+#include "txn/load/load_operation.h"
+#include "txn/load/schema_of_load.h"
 
 namespace braid {
 
@@ -35,11 +36,6 @@ LoadSource LoadSource::from_text(std::string name, std::string text) {
 }
 
 LoadSource LoadSource::from_file(std::string path) {
-  struct Open {
-    std::unique_ptr<env::File> file;
-    std::uint64_t offset = 0;
-  };
-  const auto state = std::make_shared<Open>();
   const auto info = env::real_env().files.stat(path);
   if (info && env::is_pipe(path)) {
     return {path,
@@ -52,18 +48,7 @@ LoadSource LoadSource::from_file(std::string path) {
               return handle->read(out, size);
             }};
   }
-  std::string seekable = info && info->is_special ? "" : path;
-  std::string name = path;
-  return {std::move(name),
-          [state, path = std::move(path)](char* out, std::size_t size) -> Result<std::size_t> {
-            if (state->file == nullptr) {
-              BRAID_ASSIGN(state->file, env::real_env().files.open(path, env::OpenMode::kRead));
-            }
-            BRAID_ASSIGN(const std::size_t read, state->file->read_at(state->offset, out, size));
-            state->offset += read;
-            return read;
-          },
-          nullptr, std::move(seekable)};
+  return {path, env::file_reader(path), nullptr, info && info->is_special ? "" : path};
 }
 
 using engine::guarded;

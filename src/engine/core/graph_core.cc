@@ -199,7 +199,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   if (shared_ != nullptr) parts.check_log_kept = [this] { return shared_->log().check_head(); };
   writer_ = std::make_unique<write::Writer>(
       parts, write::WriterOptions{options_.open, options_.log.accept_clock, options_.inline_budget,
-                                  options_.load, options_.confirm_bytes_min, embedder_});
+                                  options_.load, options_.confirm_bytes_min, embedder_, folder()});
   maintenance_ = std::make_unique<maintenance::Maintenance>(
       maintenance::Maintenance::Parts{*writer_, roots_, *sequencer_, *applier_, *state_, *log_,
                                       checkpoints_for(*state_, checkpoints_.get()),
@@ -309,8 +309,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
   auto core = std::make_shared<GraphCore>(Token{}, env, *std::move(files), options, stamp.graph);
   const backend::GraphDirectory directory(core->env_, place);
   core->open_files(directory);
-  BRAID_ASSIGN(core->readers_,
-               backend::open_directory_leases(core->env_, place, options.open.lock_wait_ms));
+  BRAID_ASSIGN(core->readers_, backend::open_directory_leases(core->env_, place));
   BRAID_ASSIGN(auto state, options.open.read_only ? core->open_to_read(directory)
                                                   : core->open_to_write(directory));
   BRAID_TRY(core->start(std::move(state)));

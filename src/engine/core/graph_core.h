@@ -119,6 +119,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   env::Env& env() { return env_; }
   /// The directory of the graph's files in env(); empty for a graph in memory.
   const std::string& path() const { return path_; }
+  /// The directory that holds the graph. It is empty unless the graph is a directory.
+  std::string folder() const { return path_.substr(0, path_.rfind('/') + 1); }
   /// Null unless the graph is in S3 or PostgreSQL.
   shared::Storage* shared_storage() const { return shared_; }
   GraphId graph() const { return graph_; }
@@ -144,6 +146,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
     }
     return *static_cast<T*>(place.object.get());
   }
+  /// Held while a refresh makes a branch and its request. It is taken before pin_mutex().
+  env::Mutex& proposal_mutex() { return proposal_mutex_; }
   /// Held by cleanup, and while a job pins a commit. It is taken before revision_mutex().
   env::Mutex& pin_mutex() { return pin_mutex_; }
   /// One merge or schema change at a time.
@@ -153,7 +157,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   commit::StateApplier* applier() const { return applier_.get(); }
   /// Null unless the state is in files.
   const recovery::Checkpoints* checkpoints() const { return checkpoints_.get(); }
-  bool has_directory_lock() const { return lock_ != nullptr; }
   /// A log in memory cannot be rewritten. Its returned rows before this position count as erased.
   Position returned_erased_at() const { return returned_erased_at_; }
   /// SequencerParts::stamp_format.
@@ -268,6 +271,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<write::IntentRecovery> intents_;
   std::unique_ptr<write::Writer> writer_;
   std::unique_ptr<maintenance::Maintenance> maintenance_;
+  env::Mutex proposal_mutex_;
   env::Mutex pin_mutex_;
   env::Mutex revision_mutex_;
   env::Mutex follow_mutex_;  // one follower at a time, read-only cores only

@@ -14,7 +14,7 @@
 #include "storage/schema/load_declaration.h"
 #include "storage/schema/named_rules.h"
 #include "storage/table/sort_key.h"
-#include "txn/write/planned_rows.h"
+#include "txn/load/planned_rows.h"
 
 namespace braid::engine {
 namespace {

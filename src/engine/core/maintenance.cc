@@ -7,8 +7,9 @@
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/pending_erasure.h"
-#include "storage/directory/directory_leases.h"
+#include "storage/manifest/hidden_branch.h"
 #include "storage/search/segment_cache.h"
+#include "txn/load/refresh_history.h"
 #include "txn/maintenance/holders.h"
 #include "txn/maintenance/mark_keeper.h"
 #include "txn/maintenance/origin_keeper.h"
@@ -57,6 +58,27 @@ Result<CleanupReport> preview_cleanup(GraphCore& core, const write::Gateway& gat
   return preview;
 }
 
+/// Deletes the tags that only the revert of an expiring refresh would need (docs/refresh.md).
+Status release_source_versions(GraphCore& core, const write::Gateway& gateway,
+                               const CleanupOptions& options) {
+  BRAID_ASSIGN(const auto root, gateway.writer().root());
+  std::vector<const manifest::Branch*> tags = root->branches.list();
+  std::erase_if(tags, [](const manifest::Branch* tag) {
+    return !manifest::is_of_refresh(manifest::tag_name_of(tag->name).value_or(""));
+  });
+  if (tags.size() < 2) return Unit{};
+  // This plan has its own cache, so that it does not wait for the tracing of origins.
+  BRAID_ASSIGN(const auto plan, core.maintenance()->plan_cleanup(
+                                    options, core.maintenance()->load_cleanup_cache(options)));
+  const history::AncestryIndex index(core.store(), *root);
+  BRAID_ASSIGN(const auto kept, merge::settled_source_version(index, plan.horizons));
+  for (const manifest::Branch* const tag : tags) {
+    if (kept && tag->head.value_or(manifest::CommitRef()).position != *kept)
+      BRAID_TRY(write::delete_if_unmoved(gateway, *tag, for_whole_graph(options.actor)));
+  }
+  return Unit{};
+}
+
 /// Plans the cleanup and deletes the merge references that it does not need. Nullopt if it yields.
 Result<std::optional<maintenance::RetentionPlan>> begin_cleanup(
     GraphCore& core, const write::Gateway& gateway, const CleanupOptions& options,
@@ -70,7 +92,11 @@ Result<std::optional<maintenance::RetentionPlan>> begin_cleanup(
     if (!is_kept) return std::optional<maintenance::RetentionPlan>();
   }
   const env::Lock lock(core.revision_mutex());
-  if (cache != nullptr) BRAID_TRY(maintenance::keep_last_origins(gateway, options, *cache));
+  if (cache != nullptr) {
+    const Status released = release_source_versions(core, gateway, options);
+    if (!released && released.error().code() != ErrorCode::no_space) return released.error();
+    BRAID_TRY(maintenance::keep_last_origins(gateway, options, *cache));
+  }
   BRAID_ASSIGN(auto plan, core.maintenance()->plan_cleanup(options, cache));
   for (const manifest::Branch& reference : plan.unneeded_references)
     BRAID_TRY(write::delete_if_unmoved(gateway, reference, for_whole_graph(options.actor)));
@@ -97,12 +123,7 @@ Result<CleanupReport> run_cleanup(GraphCore& core, const CleanupOptions& options
   if (!planned) return CleanupReport{};
   const maintenance::RetentionPlan& plan = *planned;
   std::optional<projection::Runner::Pause> pause(std::in_place, core.projections());
-  // In an older format every reader holds all history, and overlapping readers would do so for
-  // ever.
   const bool expires = options.keep_commits || options.older_than_ms;
-  if (expires && core.has_directory_lock() && backend::has_leased_reader(core.env(), core.path())) {
-    static_cast<void>(core.stamp_format().ok());
-  }
   auto layers = core.store().roots.get()->layers;
   if (loan != nullptr) drop_views(core);
   const auto between_steps = [&] {

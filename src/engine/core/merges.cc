@@ -8,10 +8,10 @@
 #include "engine/core/handles.h"
 #include "storage/index/index_store.h"
 #include "txn/history/branches.h"
-#include "txn/merge/merge_operation.h"
 #include "txn/merge/revision_commit.h"
-#include "txn/merge/schema_operation.h"
-#include "txn/merge/schema_proposal.h"
+#include "txn/migration/schema_operation.h"
+#include "txn/migration/schema_proposal.h"
+#include "txn/revise/merge_operation.h"
 
 namespace braid {
 
@@ -80,8 +80,13 @@ Result<merge::ReplayKind> replay_kind(const history::Store& store, const Undo* w
     return Error(ErrorCode::bad_request, "name an actor to undo its commits, and none otherwise")
         .with("field", "actor");
   }
-  return merge::ReplayKind{
-      what->kind, what->actor.empty() ? "" : store.names.principal_of(store.graph, what->actor)};
+  if (what->purpose.empty() == (what->kind == Undo::Kind::kPurpose)) {
+    return Error(ErrorCode::bad_request, "name a purpose to undo its commits, and none otherwise")
+        .with("field", "purpose");
+  }
+  return merge::ReplayKind{what->kind, what->actor.empty()
+                                           ? what->purpose
+                                           : store.names.principal_of(store.graph, what->actor)};
 }
 
 Result<MergeResult> replay_revision(Graph& graph, std::string_view revision, const Undo* what,

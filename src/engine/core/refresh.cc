@@ -10,17 +10,26 @@
 #include "engine/core/graph_calls.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
-#include "txn/merge/refresh.h"
+#include "txn/load/refresh.h"
 #include "txn/write/callers_function.h"
 
 namespace braid::engine {
 namespace {
 
-Status check_refresh_options(const LoadOptions& options) {
-  if (options.refresh != nullptr && options.refresh->strategy > MergeStrategy::kTheirs) {
+MergeStrategy strategy_of(const LoadOptions& options) {
+  return options.refresh != nullptr ? options.refresh->strategy : MergeStrategy::kFail;
+}
+
+Status check_refresh_options(const LoadOptions& options, bool is_proposal) {
+  if (strategy_of(options) > MergeStrategy::kManual) {
     return Error(ErrorCode::bad_request,
-                 "a refresh takes only the strategies fail, ours and theirs")
+                 "a refresh takes only the strategies fail, ours, theirs and manual")
         .with("field", "strategy");
+  }
+  if (is_proposal && strategy_of(options) == MergeStrategy::kManual) {
+    return Error(ErrorCode::unsupported, "a protected branch cannot have a manual refresh")
+        .with("field", "strategy")
+        .with("remedy", "refresh a new branch, and open a merge request for it");
   }
   if (!options.from.empty()) {
     return Error(ErrorCode::bad_request, "a refresh does not create its branch")
@@ -40,7 +49,7 @@ Result<MergeResult> run_refresh(GraphCore& core, merge::Refresh& refresh,
   const bool forks = detour != nullptr && detour->create;
   const std::string& written = detour != nullptr ? detour->branch : options.branch;
   const std::string& read = forks ? options.branch : written;
-  BRAID_TRY(refresh.prepare(read, std::move(sources), std::move(requested)));
+  BRAID_TRY(refresh.prepare(read, std::move(sources), std::move(requested), detour != nullptr));
   if (options.dry_run || forks) {
     BRAID_ASSIGN(MergeResult plan, refresh.preview(read));
     if (options.dry_run || plan.outcome != MergeResult::Outcome::kMerged) return plan;
@@ -51,14 +60,15 @@ Result<MergeResult> run_refresh(GraphCore& core, merge::Refresh& refresh,
   });
 }
 
-Result<Receipt> report_refresh(MergeResult result, const LoadOptions& options) {
+Result<Receipt> report_refresh(MergeResult result, const LoadOptions& options,
+                               std::vector<RowDiff> rows = {}) {
   const auto unresolved = std::ranges::count_if(
       result.conflicts, [](const MergeConflict& conflict) { return !conflict.resolution; });
   if (unresolved > 0) result.receipt.reset();
   const std::optional<Receipt> receipt = result.receipt;
   if (options.refresh != nullptr && options.refresh->report) {
     const Status told = write::call_out("report", [&]() -> Status {
-      options.refresh->report({std::move(result)});
+      options.refresh->report({.merge = std::move(result), .rows = std::move(rows)});
       return Unit{};
     });
     if (!told && !(receipt && receipt->commit)) return told.error();
@@ -68,8 +78,11 @@ Result<Receipt> report_refresh(MergeResult result, const LoadOptions& options) {
                fmt::format("{} unresolved conflict{}; the branch is unchanged", unresolved,
                            unresolved == 1 ? "" : "s"))
       .with("remedy",
-            "repeat the <=|command> with <strategy ours> to keep the graph's version, or with "
-            "<strategy theirs> to take that of the files"_refs);
+            strategy_of(options) == MergeStrategy::kManual && !options.dry_run
+                ? "run \"<@branch resolve>\" for each conflict and then repeat the <=|command>, "
+                  "or run \"<@branch abort>\""_refs
+                : "repeat the <=|command> with <strategy ours> to keep the graph's version, with "
+                  "<strategy theirs> to take that of the files, or with <strategy manual>"_refs);
 }
 
 }  // namespace
@@ -82,7 +95,7 @@ Result<Receipt> refresh_in_stages(Graph& graph, std::vector<LoadSource> sources,
   for (LoadSource& source : sources) source = permit.interruptible(std::move(source));
   const std::string& written = detour != nullptr ? detour->branch : options.branch;
   const auto work = [&](GraphCore& core) -> Result<Receipt> {
-    BRAID_TRY(check_refresh_options(options));
+    BRAID_TRY(check_refresh_options(options, detour != nullptr));
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());
     const LoadOptions own = *permit.options(options);
     const env::Lock no_cleanup_or_other_refresh(core.pin_mutex());
@@ -91,9 +104,11 @@ Result<Receipt> refresh_in_stages(Graph& graph, std::vector<LoadSource> sources,
     if (answer) return report_refresh(*std::move(answer), own);
     Result<MergeResult> result =
         run_refresh(core, refresh, std::move(sources), std::move(requested), own, detour);
+    auto rows = result && own.dry_run ? refresh.changed_rows() : std::vector<RowDiff>();
     static_cast<void>(refresh.release().ok());  // the next refresh repeats it
     BRAID_TRY(result);
-    return report_refresh(*std::move(result), own);
+    BRAID_TRY(rows);
+    return report_refresh(*std::move(result), own, *std::move(rows));
   };
   return permit.run({need::change(written, "load"), need::read(options.branch), need::read(written),
                      need::all_rows()},

@@ -29,6 +29,7 @@ enum class FrameKind : char {
   kOption = 'O',
   kFileGroup = 'G',
   kFileSetting = 'S',
+  kFileLocation = 'W',
   kStatement = 'A',
   kParameters = 'P',
   kListing = 'L',

@@ -139,7 +139,6 @@ std::unique_ptr<Guest> Guest::connect(const std::string& directory) {
 
 Status Guest::send(GuestRequest request) {
   if (!socket_) return holder_is_gone();
-  request.headers.emplace_back(api::kMcpHeader, "false");  // the first of a name counts
   std::string out;
   append_frame(out, FrameKind::kOption, request.options);
   append_frame(out, FrameKind::kHead,

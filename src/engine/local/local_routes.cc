@@ -37,6 +37,10 @@ const api::Routes& library_routes() {
       if (row.run != nullptr && row.not_in.libraries.empty())
         routes.push_back(row.is_served() ? framed_route(row, nullptr) : api::command_route(row));
     }
+    // Only a request with inputs runs it, because the fields of a route cannot name a new graph.
+    routes.emplace_back(api::command_route(*ops::row_named("init"))).handle = [](api::Call&) {
+      return Status(Error(ErrorCode::unsupported, "use the library's function to create a graph"));
+    };
     for (api::Route& route : routes) api::declare_placeholders(route);
     return routes;
   }();
@@ -118,6 +122,7 @@ class LibraryCall final : public api::Call {
         options_(options),
         cancellation_(options.cancellation.value_or(Cancellation())) {
     set_staging(request_.staging);
+    replace_graph = request_.replace_graph;
   }
 
   RouteResponse run() {
@@ -183,7 +188,6 @@ class LibraryCall final : public api::Call {
   }
 
   Status reply(Value result, int status, api::Headers headers) override {
-    if (!request_.body.name.empty()) result = with_file_name(result);
     // GraphQL has its own format for errors.
     if (reported_ && status >= 400 && header("content-type") == nullptr)
       return status == 405 ? no_transport(request_.path) : *reported_;
@@ -233,19 +237,6 @@ class LibraryCall final : public api::Call {
   Error report(const Error& error) override { return reported_.emplace(error); }
 
  private:
-  /// The load itself does not get the name, which would change format detection and its digest.
-  Value with_file_name(const Value& result) {
-    const std::string unnamed = body().name;
-    const std::string name = api::valid_utf8(request_.body.name);
-    return api::map_scalars(result, [&](const Value& value) -> Value {
-      if (!value.is<std::string>() || value.tag() != Value::Tag::kNone) return value;
-      std::string named = *value.as<std::string>();
-      if (const std::size_t at = named.find(unnamed); at != std::string::npos)
-        named.replace(at, unnamed.size(), name);
-      return named;
-    });
-  }
-
   Status handle_with_inputs() {
     for (const ops::Operation& row : ops::all_operations()) {
       if (row.name == route_.operation) return run_framed(row, *this, request_.inputs);
@@ -321,11 +312,9 @@ Result<RouteResponse> call_route(const Graph& graph, const std::string& location
   caller->may_import = !request.guest_headers;
   if (const auto& headers = request.guest_headers) {
     caller->time_ms_max = options.statement.time_ms_max;
-    // An older `braid mcp` does not say what it is. It sends no statement to a command's route.
     const auto said =
         std::ranges::find(*headers, api::kMcpHeader, &api::Headers::value_type::first);
-    caller->is_mcp =
-        said == headers->end() ? !route->name.starts_with("command_") : said->second != "false";
+    caller->is_mcp = said != headers->end();
   }
   // An operation that no server runs declares no actions.
   if (!route->actions.empty())

@@ -35,6 +35,8 @@ struct RouteRequest {
   std::vector<LoadSource> inputs = {};
   /// Makes a load a step of this transaction. Other routes are then refused.
   std::optional<ops::LoadStaging> staging = {};
+  /// See ops::Host.
+  std::function<Result<Graph>(const std::string& schema)> replace_graph = {};
   /// Takes each line of progress, on any thread. An empty line removes the last one.
   std::function<void(std::string_view)> show_progress = {};
 };

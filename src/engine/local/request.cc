@@ -24,8 +24,6 @@ Status take_request_frame(const Frame& frame, CommandRequest& request, const jso
     case FrameKind::kTerminal:
       request.terminal = {number(0) != 0, number(1) != 0, number(2) != 0};
       arguments.directory = frame.part(3);
-      for (std::size_t i = 4; i < frame.parts.size(); ++i)
-        arguments.listed_directories.push_back(frame.parts[i]);
       return Unit{};
     case FrameKind::kOption: {
       const ops::Field* const option =
@@ -49,6 +47,10 @@ Status take_request_frame(const Frame& frame, CommandRequest& request, const jso
       arguments.file_groups.back().settings.push_back({option->name, frame.part(1)});
       return Unit{};
     }
+    case FrameKind::kFileLocation:
+      if (arguments.file_groups.empty()) return malformed_frames("a location precedes the files");
+      arguments.file_groups.back().locations.try_emplace(first, frame.part(1));
+      return Unit{};
     case FrameKind::kStatement:
       arguments.statement = ops::Source{first, frame.part(1), number(2), number(3), number(4)};
       return Unit{};

@@ -32,6 +32,8 @@ struct FileGroup {
   };
   std::vector<std::string> files;
   std::vector<Setting> settings;
+  /// load::InputPaths::locations, if a client has expanded the names.
+  std::map<std::string, std::string> locations = {};
 };
 
 class Arguments {
@@ -67,9 +69,8 @@ class Arguments {
 
   /// Set if the operation has a file list. The first group has no files, only the settings of all.
   std::vector<FileGroup> file_groups;
-  /// The client's working directory, and the directories that it has replaced with their files.
+  /// The client's working directory.
   std::string directory;
-  std::vector<std::string> listed_directories;
 
   std::optional<Cancellation> cancellation;
   /// Set by a procedure: WriteOptions::resolved for the field with Field::is_revision.

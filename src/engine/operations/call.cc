@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/util/error_reason.h"
+#include "base/util/utf8.h"
 #include "base/value/value_text.h"
 #include "braid/domain_snapshot.h"
 #include "engine/admin/transfer/last_commits.h"
@@ -232,7 +233,7 @@ Status Call::send_rows(const QueryResult& rows, bool continues) {
   const Format format = format_of(arguments_);
   if (is_csv(format) && !is_terminal()) {
     // Excel reads a file as UTF-8 only if it has a byte order mark.
-    if (format == Format::csv_excel && !has_output_) BRAID_TRY(reply_bytes("\xEF\xBB\xBF"));
+    if (format == Format::csv_excel && !has_output_) BRAID_TRY(reply_bytes(base::kByteOrderMark));
     if (format == Format::csv && !has_noted_formulas_ && has_formula_text(rows)) {
       has_noted_formulas_ = true;
       note("formula_text",

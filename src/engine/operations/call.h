@@ -22,6 +22,7 @@
 #include "engine/admin/output_files.h"
 #include "engine/operations/arguments.h"
 #include "engine/operations/host.h"
+#include "formats/input/input_paths.h"
 
 namespace braid::ops {
 
@@ -83,6 +84,8 @@ class Call {
   virtual bool holds_graph() const = 0;
   /// For an operation that opens other graphs.
   virtual OpenOptions open_options() const;
+  /// Closes a graph that the operation has opened itself.
+  virtual Status close(Graph& graph) const { return graph.close(); }
   /// The size of one folder of the graph.
   virtual Result<std::uint64_t> folder_bytes(const char* folder) const;
   /// Binds the cursors of a KnowledgeStream to the caller.
@@ -97,8 +100,8 @@ class Call {
   /// read_input() for source text: the positions of later errors refer to it.
   Result<std::string> read_source(const std::string& name, std::size_t size_bytes_max);
   /// Replaces patterns and directories by their files.
-  virtual Result<std::vector<std::string>> expand_inputs(std::vector<std::string> names) const {
-    return names;
+  virtual Result<load::InputPaths> expand_inputs(std::vector<std::string> names) const {
+    return load::InputPaths{std::move(names)};
   }
   /// The caller's files. There are none in a server.
   virtual env::FileSystem& files() const = 0;

@@ -78,9 +78,17 @@ Value resolution_value(const std::optional<ConflictResolution>& resolution,
   switch (resolution->choice) {
     case ConflictResolution::Choice::kOurs: return "ours";
     case ConflictResolution::Choice::kTheirs: return "theirs";
+    case ConflictResolution::Choice::kBoth: return "both";
     case ConflictResolution::Choice::kValue: break;
   }
   return make_fields({{"value", as_exported(resolution->value, keeps_blobs)}});
+}
+
+std::string taken_back_text(std::string_view side, const std::vector<std::string>& changes) {
+  std::string out =
+      fmt::format("  choosing {} takes back{}\n", side, changes.empty() ? " nothing" : ":");
+  for (const std::string& change : changes) out += "    " + printable(change) + '\n';
+  return out;
 }
 
 /// Only the user knows what a property means.
@@ -255,6 +263,11 @@ Value::Object with_description(Value::Object object, const MergeConflict& confli
     if (!text->empty()) append_field(object, name, *text);
   }
   if (conflict.can_join) append_field(object, "can_join", true);
+  if (!conflict.can_keep_both) return object;
+  append_field(object, "can_keep_both", true);
+  for (const auto& [name, texts] : {std::pair("ours_takes_back", &conflict.ours_takes_back),
+                                    std::pair("theirs_takes_back", &conflict.theirs_takes_back)})
+    append_field(object, name, Value::List(texts->begin(), texts->end()));
   return object;
 }
 
@@ -316,9 +329,14 @@ std::string conflicts_text(const std::vector<MergeConflict>& conflicts, Vectors 
     add_line(fmt::format("conflict {} {} {}", conflict.id, name_of(conflict.kind), subject));
     if (!conflict.subject.empty()) add_line("  " + conflict.subject);
     if (!conflict.message.empty()) add_line("  " + conflict.message);
-    add_line("  base:     " + json_text(conflict.base, shown));
-    add_line("  ours:     " + json_text(conflict.ours, shown));
-    add_line("  theirs:   " + json_text(conflict.theirs, shown));
+    if (conflict.can_keep_both) {
+      out += taken_back_text("ours", conflict.ours_takes_back) +
+             taken_back_text("theirs", conflict.theirs_takes_back);
+    } else {
+      add_line("  base:     " + json_text(conflict.base, shown));
+      add_line("  ours:     " + json_text(conflict.ours, shown));
+      add_line("  theirs:   " + json_text(conflict.theirs, shown));
+    }
     if (!conflict.ours_deletes.empty())
       add_line("  choosing ours deletes " + conflict.ours_deletes);
     if (!conflict.theirs_deletes.empty())
@@ -339,7 +357,6 @@ std::string conflicts_text(const std::vector<MergeConflict>& conflicts, Vectors 
 
 void append_combined(Value::Object& object, const MergeResult& result, bool keeps_blobs) {
   Value::List by_rule;
-  Value::List equal;
   for (const CombinedProperty& each : result.combined) {
     Value::List examples;
     for (const CombinedProperty::Example& row : each.examples) {
@@ -350,15 +367,13 @@ void append_combined(Value::Object& object, const MergeResult& result, bool keep
                                                   {"result", row.result}}),
                                      keeps_blobs));
     }
-    (each.rule.empty() ? equal : by_rule)
-        .emplace_back(make_fields({{type_member(each.is_edge), each.type},
-                                   {"property", each.property},
-                                   {"rule", text_or_null(each.rule)},
-                                   {"rows", each.rows},
-                                   {"examples", std::move(examples)}}));
+    by_rule.emplace_back(make_fields({{type_member(each.is_edge), each.type},
+                                      {"property", each.property},
+                                      {"rule", each.rule},
+                                      {"rows", each.rows},
+                                      {"examples", std::move(examples)}}));
   }
   if (!by_rule.empty()) append_field(object, "combined", std::move(by_rule));
-  if (!equal.empty()) append_field(object, "equal_updates", std::move(equal));
   if (result.duplicates.count > 0 || !result.duplicates.is_complete)
     append_field(object, "duplicates", row_pairs_object(result.duplicates));
   if (result.unlisted_conflicts > 0)
@@ -371,13 +386,7 @@ std::string combined_text(const MergeResult& result) {
   std::string out;
   for (const CombinedProperty& each : result.combined) {
     const std::string name = printable(type_text(each.type) + "." + each.property);
-    out += each.rule.empty()
-               ? fmt::format(
-                     "{}: both sides set the same number, which counts once; if it is a counter, "
-                     "it needs the "
-                     "merge rule sum; rows: {}\n",
-                     name, each.rows)
-               : fmt::format("{}: combined by {}; rows: {}\n", name, each.rule, each.rows);
+    out += fmt::format("{}: combined by {}; rows: {}\n", name, each.rule, each.rows);
   }
   if (result.duplicates.count > 0 || !result.duplicates.is_complete)
     out += row_pairs_text(base::plain("likely duplicates, for \"<@branch join>\""_refs),

@@ -80,7 +80,7 @@ Value::Object with_description(Value::Object object, const MergeConflict& confli
 Value::Object row_pairs_object(const RowPairs& pairs);
 std::string row_pairs_text(std::string_view title, const RowPairs& pairs);
 
-/// Appends `combined`, `equal_updates`, `duplicates`, `unlisted_conflicts` and `warnings`, each
+/// Appends `combined`, `duplicates`, `unlisted_conflicts` and `warnings`, each
 /// unless it is empty.
 void append_combined(Value::Object& object, const MergeResult& result, bool keeps_blobs);
 std::string combined_text(const MergeResult& result);

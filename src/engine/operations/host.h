@@ -80,6 +80,9 @@ class Host {
   const std::optional<LoadStaging>& staging() const { return staging_; }
   void set_staging(std::optional<LoadStaging> transaction) { staging_ = std::move(transaction); }
 
+  /// If set, it creates a graph in memory from a schema, which replaces that of the caller.
+  std::function<Result<Graph>(const std::string& schema)> replace_graph;
+
  private:
   std::optional<LoadStaging> staging_;
 };

@@ -7,12 +7,14 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "engine/core/handles.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/load_report.h"
 #include "engine/operations/progress_meter.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
+#include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/warnings.h"
 #include "formats/json/json.h"
@@ -54,18 +56,11 @@ Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot&
   }
 }
 
-Result<bool> has_stored_values(const Call& call, Graph& graph, const Snapshot& head,
-                               const schema::RecordType& type, bool is_edge, std::size_t property) {
+std::string query_for_value(const schema::RecordType& type, bool is_edge, std::size_t property) {
   const std::string name = base::in_backticks(type.name);
-  const std::string query = fmt::format("MATCH {} WHERE x.{} IS NOT NULL RETURN 1 LIMIT 1",
-                                        is_edge ? "()-[x:" + name + "]->()" : "(x:" + name + ")",
-                                        base::in_backticks(type.properties[property].name));
-  const QueryOptions options{
-      .name = {}, .language = Language::kCypher, .cancellation = call.arguments().cancellation};
-  const auto& staging = call.host().staging();
-  BRAID_ASSIGN(const QueryResult found,
-               staging ? staging->peek(graph, query) : head.query(query, {}, options));
-  return !found.rows.empty();
+  return fmt::format("MATCH {} WHERE x.{} IS NOT NULL RETURN 1 LIMIT 1",
+                     is_edge ? "()-[x:" + name + "]->()" : "(x:" + name + ")",
+                     base::in_backticks(type.properties[property].name));
 }
 
 void drop_undeclared_foreign_keys(const schema::Schema& schema, const std::vector<InputFile>& files,
@@ -89,6 +84,14 @@ void drop_undeclared_foreign_keys(const schema::Schema& schema, const std::vecto
 
 std::string check_infer_memory(std::string_view value) {
   return check_memory_size_from(kLoadMemoryBytesMin, value);
+}
+
+Result<Snapshot> target_of_load(const Graph& graph, const LoadOptions& load) {
+  Result<Snapshot> head = graph.read(load.branch);
+  if (head || head.error().code() != ErrorCode::not_found || load.from.empty()) return head;
+  ReadAt start;
+  start.revision = load.from;
+  return graph.read(start);
 }
 
 std::vector<std::string> paths_of(const std::vector<InputFile>& files) {
@@ -127,8 +130,12 @@ Result<Inference> Inference::of_files(Call& call, const std::vector<InputFile>& 
     return call.host().hold(0);
   };
   context.hold = call.host().holder();
-  Result<SchemaProposal> proposal =
-      infer_plan(files.size(), inference.open_, options, std::move(context));
+  const SourceOpener open = [&](std::size_t i) {
+    const std::string& table = files[i].options.type;
+    const bool is_renamed = files[i].is_table_name && tabular::type_name_of(table) != table;
+    return is_renamed ? under_table_name(inference.open_(i)) : inference.open_(i);
+  };
+  Result<SchemaProposal> proposal = infer_plan(files.size(), open, options, std::move(context));
   meter.clear();
   BRAID_ASSIGN(inference.proposal_, std::move(proposal));
   return inference;
@@ -142,22 +149,29 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
     BRAID_ASSIGN(retry.open_, tabular::infer::rereadable(sources_of(call, files)));
     return retry;
   }
-  Result<Snapshot> head = graph.read(load.branch);
-  if (!head && head.error().code() == ErrorCode::not_found && !load.from.empty()) {
-    ReadAt start;
-    start.revision = load.from;
-    head = graph.read(start);
-  }
-  if (!head) return head.error();
-  BRAID_ASSIGN(const auto catalog, schema::make_catalog(head->schema()));
+  BRAID_ASSIGN(const Snapshot head, target_of_load(graph, load));
+  BRAID_ASSIGN(const auto catalog, schema::make_catalog(head.schema()));
   const bool is_schemaless = catalog.schema().is_schemaless();
   tabular::infer::Context context;
   context.may_skip_rows = may_skip_rows(call.arguments());
-  BRAID_ASSIGN(context.stored, stored_types(call, graph, *head, load, is_schemaless));
+  BRAID_ASSIGN(context.stored, stored_types(call, graph, head, load, is_schemaless));
   context.plan = {&catalog.schema(), schema::plan_of(catalog.schema())};
-  context.has_values = [&](const schema::RecordType& type, bool is_edge, std::size_t property) {
-    return has_stored_values(call, graph, *head, type, is_edge, property);
+  const auto read = [&](const std::string& query) {
+    const QueryOptions options{
+        .name = {}, .language = Language::kCypher, .cancellation = call.arguments().cancellation};
+    const auto& staging = call.host().staging();
+    return staging ? staging->peek(graph, query) : head.query(query, {}, options);
   };
+  context.has_values = [&](const auto&... property) -> Result<bool> {
+    BRAID_ASSIGN(const QueryResult found, read(query_for_value(property...)));
+    return !found.rows.empty();
+  };
+  if (is_schemaless) {
+    BRAID_ASSIGN(const QueryResult types,
+                 read("MATCH ()-[e]->() RETURN DISTINCT type(e) AS name ORDER BY name"));
+    for (const auto& row : types.rows)
+      context.stored.edge_types.push_back(*row[0].as<std::string>());
+  }
   BRAID_ASSIGN(Inference inference, of_files(call, files, is_schemaless, std::move(context)));
   inference.grown_schema_ = inference.proposal_.schema;
   BRAID_ASSIGN(const auto grown, inference.grown_schema_.empty()
@@ -216,11 +230,8 @@ void Inference::add_plan(const Call& call, Value::Object& result) const {
   append_field(result, "plan", std::move(steps));
 }
 
-Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) const {
-  // With --json, the standard error of a failed command is one object.
-  const bool reports_first = !wants_json(call.arguments());
-  if (reports_first) report(call);
-  std::vector<std::string> paths;
+std::vector<LoadSource> Inference::planned_sources(LoadMode mode,
+                                                   std::vector<std::string>& paths) const {
   std::vector<LoadSource> sources;
   for (const LoadStep& step : proposal_.plan) {
     const LoadSource source = open_(step.source);
@@ -229,12 +240,31 @@ Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) c
     paths.push_back(paths_[step.source]);
     InputOptions input = step.options;
     input.directory = source.options->directory;
-    input.is_listed = source.options->is_listed;
+    input.origin = source.options->origin;
     // The plan asks for it, in the modes that allow it.
-    if (options.mode > LoadMode::kMerge && options.mode != LoadMode::kRefresh)
+    if (mode > LoadMode::kMerge && mode != LoadMode::kRefresh)
       input.create_nodes = source.options->create_nodes;
     sources.push_back(source.with(std::move(input)));
   }
+  return sources;
+}
+
+Status Inference::check_rows(Call& call, LoadOptions options) const {
+  BRAID_ASSIGN(Graph trial, engine::graph_in_memory(proposal_.schema, {}));
+  options.dry_run = true;
+  options.skip_bad_rows = call.arguments().has(kRejects);
+  options.plan = proposal_.declarations;
+  std::vector<std::string> paths;
+  BRAID_TRY(trial.load(planned_sources(options.mode, paths), options));
+  return Unit{};
+}
+
+Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) const {
+  // With --json, the standard error of a failed command is one object.
+  const bool reports_first = !wants_json(call.arguments());
+  if (reports_first) report(call);
+  std::vector<std::string> paths;
+  std::vector<LoadSource> sources = planned_sources(options.mode, paths);
   options.plan = proposal_.declarations;
   if (!grown_schema_.empty()) options.schema = grown_schema_;
   BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths, options));

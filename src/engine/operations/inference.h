@@ -31,6 +31,8 @@ inline constexpr Field kRejects{
 Result<std::unique_ptr<Rejects>> open_rejects(Call& call, const std::vector<std::string>& paths,
                                               LoadOptions& load);
 std::vector<std::string> paths_of(const std::vector<InputFile>& files);
+/// The version that the rows will be added to.
+Result<Snapshot> target_of_load(const Graph& graph, const LoadOptions& load);
 
 class Inference {
  public:
@@ -46,10 +48,15 @@ class Inference {
   void report(const Call& call) const;
   /// Adds the member `plan` to a result in JSON.
   void add_plan(const Call& call, Value::Object& result) const;
+  /// Fails as load() would on a new graph.
+  Status check_rows(Call& call, LoadOptions options) const;
   /// Loads the plan, and reports it.
   Result<Receipt> load(Call& call, Graph& graph, LoadOptions options) const;
 
  private:
+  /// Appends the path of each to `paths`.
+  std::vector<LoadSource> planned_sources(LoadMode mode, std::vector<std::string>& paths) const;
+
   SchemaProposal proposal_;
   /// For LoadOptions::schema.
   std::string grown_schema_;

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <utility>
 
@@ -15,6 +14,7 @@
 #include "engine/operations/common_fields.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
+#include "formats/input/tabular/mapping/names.h"
 #include "formats/input/warnings.h"
 #include "formats/json/json.h"
 #include "query/lang/sparql/rdf/formats.h"
@@ -132,6 +132,10 @@ constexpr InputSetting kInputSettings[] = {
       .placeholder = "TYPE",
       .help = "The node or edge type of the rows (default: from the header or the file name)"},
      [](InputOptions& in, const std::string& text) { in.type = text; }},
+    {{.name = "table_name",
+      .placeholder = "NAME",
+      .help = "Give the rows the type that a file of this name would give"},
+     [](InputOptions& in, const std::string& text) { in.type = text; }},
     {{.name = "from_column", .placeholder = "COLUMN", .help = "The column with each edge's source"},
      [](InputOptions& in, const std::string& text) { in.from_column = text; }},
     {{.name = "to_column", .placeholder = "COLUMN", .help = "The column with each edge's target"},
@@ -175,7 +179,7 @@ constexpr InputSetting kInputSettings[] = {
      [](InputOptions& in, const std::string& text) { in.id_column = text; }},
     {{.name = "ids",
       .placeholder = "STYLE",
-      .help = "How JSON Lines records write keys as ids (default: detected)",
+      .help = "How JSON Lines records write keys as ids",
       .choices = kIdStyleNames},
      [](InputOptions& in, const std::string& text) {
        in.values.ids = text == "braid" ? IdStyle::kBraid : IdStyle::kOmniGraph;
@@ -224,7 +228,7 @@ constexpr InputSetting kInputSettings[] = {
      [](InputOptions& in, const std::string& text) { in.csv.has_quotes = text == "yes"; }},
     {{.name = "encoding",
       .placeholder = "NAME",
-      .help = "The text encoding, such as windows-1252 (default: detected)"},
+      .help = "The text encoding, such as windows-1252 (default: UTF-8)"},
      [](InputOptions& in, const std::string& text) { in.csv.encoding = text; }},
     {{.name = "header",
       .type = FieldType::kFlag,
@@ -298,6 +302,10 @@ constexpr InputSetting kInputSettings[] = {
       .type = FieldType::kFlag,
       .help = "Drop the part of a time that its property cannot hold, without a warning"},
      [](InputOptions& in, const std::string&) { in.values.truncate_times = true; }},
+    {{.name = "extended_json",
+      .type = FieldType::kFlag,
+      .help = R"(Read an object such as {"$date": "2026-01-31"} in JSON as that value)"},
+     [](InputOptions& in, const std::string&) { in.values.is_extended_json = true; }},
     {{.name = "null",
       .placeholder = "TEXT",
       .help = "An unquoted CSV field that means null, such as NA; repeatable",
@@ -347,16 +355,6 @@ std::string check_placement(const std::vector<FileGroup>& groups, const Field& f
       name, files.reference());
 }
 
-using NameSet = std::set<std::string_view>;
-
-bool is_below_one_of(std::string_view path, const NameSet& directories) {
-  for (auto end = path.find('/'); end != std::string_view::npos; end = path.find('/', end + 1)) {
-    if (directories.contains(path.substr(0, end)) || directories.contains(path.substr(0, end + 1)))
-      return true;
-  }
-  return false;
-}
-
 }  // namespace
 
 std::span<const Field> input_fields() {
@@ -369,15 +367,10 @@ std::span<const Field> input_fields() {
   return kAll;
 }
 
-std::string apply_input_field(std::string_view name, const std::string& text, InputOptions& input) {
-  for (const auto& [field, apply] : kInputSettings) {
-    if (field.name != name) continue;
-    std::string problem =
-        field.check == nullptr || field.check == not_empty ? "" : field.check(text);
-    if (!problem.empty()) return problem;
-    apply(input, text);
-  }
-  return {};
+std::vector<Field> single_input_fields() {
+  std::vector<Field> all;
+  for (const InputSetting& setting : kInputSettings) all.push_back(setting.field);
+  return all;
 }
 
 base::MarkedText check_input_fields(const Arguments& arguments, const Field& files) {
@@ -390,44 +383,74 @@ base::MarkedText check_input_fields(const Arguments& arguments, const Field& fil
   return {};
 }
 
+Result<InputFile> input_file(std::string path, const std::string& directory, InputOrigin origin) {
+  InputFile file{std::move(path)};
+  file.rdf_syntax = rdf::syntax_of_path(file.path);
+  for (const auto& [name, value] : origin.options) {
+    const auto* const setting = std::ranges::find(
+        kInputSettings, name, [](const InputSetting& each) { return each.field.name; });
+    const bool is_known = setting != std::end(kInputSettings);
+    if (!is_known || (!setting->field.is_flag() && setting->field.check != nullptr &&
+                      !setting->field.check(value).empty()))
+      return invalid_field(Field{.name = name}.spelled(), "the stored option is not valid");
+    setting->apply(file.options, value);
+    if (name == "input_format")
+      file.rdf_syntax = rdf::find_format<RdfSyntax>(rdf::kSyntaxNames, value);
+    if (name == "type" || name == "table_name") file.is_table_name = name != "type";
+  }
+  file.options.directory = directory;
+  file.options.origin = std::move(origin);
+  return file;
+}
+
+InputOrigin origin_of(const InputFile& file) { return file.options.origin.value_or(InputOrigin()); }
+
 Result<std::vector<InputFile>> input_files(const Call& call, const Field& files) {
+  const Arguments& arguments = call.arguments();
   std::vector<InputFile> inputs;
-  if (!call.arguments().has(files)) return inputs;
-  const std::vector<FileGroup>& groups = call.arguments().file_groups;
-  const std::vector<std::string>& expanded = call.arguments().listed_directories;
-  const NameSet listed(expanded.begin(), expanded.end());
+  if (!arguments.has(files)) return inputs;
+  const std::vector<FileGroup>& groups = arguments.file_groups;
   for (const FileGroup& group : groups) {
-    const NameSet given(group.files.begin(), group.files.end());
-    InputOptions input;
-    input.directory = call.arguments().directory;
-    BRAID_ASSIGN(std::vector<std::string> paths, call.expand_inputs(group.files));
-    std::string_view format;
+    InputOrigin origin{arguments.text(kSourceName)};
     for (const FileGroup* each : {&groups.front(), &group}) {
       for (const FileGroup::Setting& setting : each->settings) {
-        apply_input_field(setting.name, setting.value, input);
-        if (setting.name == "input_format") format = setting.value;
+        if (std::ranges::count(input_fields(), setting.name, &Field::name) > 0)
+          origin.options.emplace_back(setting.name, setting.value);
       }
     }
-    for (std::string& path : paths) {
-      const auto syntax = format.empty() ? rdf::syntax_of_path(path)
-                                         : rdf::find_format<RdfSyntax>(rdf::kSyntaxNames, format);
-      if (syntax && call.arguments().operation().name != "load") {
+    BRAID_ASSIGN(load::InputPaths found, call.expand_inputs(group.files));
+    for (const auto& [file, location] : group.locations) found.locations[file] = location;
+    for (const std::string& path : found.files) {
+      origin.name = path == kStandardInput ? kStandardInputName : path;
+      origin.location = found.locations[path];
+      BRAID_ASSIGN(inputs.emplace_back(), input_file(path, arguments.directory, origin));
+      if (inputs.back().rdf_syntax && arguments.operation().name != "load") {
         return Error(ErrorCode::unsupported, "this command does not read RDF")
             .with("file", path)
             .with("remedy", "use <@init <schemaless>>, and then <@load>"_refs);
       }
-      input.is_listed = is_below_one_of(path, given) || is_below_one_of(path, listed);
-      inputs.push_back({std::move(path), input, syntax});
     }
   }
   return inputs;
 }
 
+LoadSource source_of(Call& call, const InputFile& file) {
+  return file.begun ? *file.begun : call.stream_input(file.path).with(file.options);
+}
+
+LoadSource under_table_name(LoadSource source) {
+  InputOptions options = *source.options;
+  const std::string file = source.name.substr(source.name.rfind('/') + 1);
+  const std::string stem = tabular::file_stem(file);
+  const std::string table = std::exchange(options.type, {});
+  if (table != stem) source.name += '/' + table + (stem.empty() ? "" : file.substr(stem.size()));
+  return source.with(std::move(options));
+}
+
 std::vector<LoadSource> sources_of(Call& call, const std::vector<InputFile>& files) {
   std::vector<LoadSource> sources;
   sources.reserve(files.size());
-  for (const InputFile& file : files)
-    sources.push_back(call.stream_input(file.path).with(file.options));
+  for (const InputFile& file : files) sources.push_back(source_of(call, file));
   return sources;
 }
 

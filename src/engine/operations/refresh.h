@@ -13,6 +13,13 @@
 
 namespace braid::ops {
 
+inline constexpr Field kRefreshedSources{.name = "sources",
+                                         .help = "The sources to refresh (default: all with files)",
+                                         .repeats = true,
+                                         .is_positional = true};
+/// The result of the operation "source inputs".
+Result<Value::Object> inputs_to_refresh(const Graph& graph, const Arguments& arguments);
+
 /// `strategy`, and `previous`: a repeatable list of files, one for each file of `data` and in the
 /// same order. They are read with the options and under the names of those.
 std::span<const Field> refresh_fields();

@@ -29,19 +29,24 @@ namespace {
 // separators, and what is left for these two.
 constexpr std::size_t kActorWidth = 8;
 constexpr std::size_t kChangesWidth = 19;
+// A table with loads has a further column.
+constexpr std::size_t kSourcesWidth = 20;
 constexpr std::string_view kPrincipalStart = "principal:sha256:";
 /// Of its digits, as many as a table shows.
 constexpr std::size_t kShortPrincipalSize = 8;
 constexpr std::string_view kCutMark = ", …";
+
+std::string sources_text(const CommitInfo& info) {
+  return fmt::to_string(fmt::join(info.sources, ", "));
+}
 constexpr std::size_t kCutMarkWidth = 3;
 
 /// A printable text, cut to so many columns.
 std::string shortened(std::string_view text, std::size_t width) {
   std::string out = printable(text);
   if (display_width(out) <= width) return out;
-  const auto continues = [](char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; };
   while (display_width(out) >= width) {
-    while (continues(out.back())) out.pop_back();
+    while (!base::starts_character(out.back())) out.pop_back();
     out.pop_back();
   }
   return out + "…";
@@ -298,6 +303,7 @@ Value::Object commit_object(const CommitInfo& info) {
   add(out, "content_hash", text_or_null(info.content_hash));
   add(out, "record_hash", info.record_hash);
   add(out, "changes", changes_value(info.changes));
+  add(out, "sources", Value::List(info.sources.begin(), info.sources.end()));
   return out;
 }
 
@@ -311,6 +317,9 @@ QueryResult commit_rows(const std::vector<CommitInfo>& commits) {
 QueryResult short_commit_rows(const std::vector<CommitInfo>& commits) {
   QueryResult out;
   out.columns = {"commit", "committed", "actor", "changes"};
+  const bool has_sources =
+      std::ranges::any_of(commits, [](const CommitInfo& info) { return !info.sources.empty(); });
+  if (has_sources) out.columns.emplace(out.columns.begin() + 2, "sources");
   for (const CommitInfo& info : commits) {
     std::string time;
     columnar::append_json(time, DateTime{info.committed_ms});  // "2026-12-17T11:08:10.172Z"
@@ -321,6 +330,8 @@ QueryResult short_commit_rows(const std::vector<CommitInfo>& commits) {
     out.rows.push_back(
         {info.id.to_string(), std::move(time), shortened(who, kActorWidth),
          info.changes.empty() ? info.surface : changes_text(info.changes, kChangesWidth)});
+    std::vector<Value>& row = out.rows.back();
+    if (has_sources) row.emplace(row.begin() + 2, shortened(sources_text(info), kSourcesWidth));
   }
   return out;
 }
@@ -349,7 +360,10 @@ std::string row_text(const RowChange& row, Vectors shown) {
 
 std::string detail_text(const CommitDetail& detail, Vectors shown) {
   Value::Object head = commit_object(detail.info);
+  head.names.pop_back();
+  head.values.pop_back();
   head.values.back() = changes_text(detail.info.changes);
+  if (!detail.info.sources.empty()) add(head, "sources", sources_text(detail.info));
   std::string out = object_lines(head);
   if (!detail.rows.empty() || !detail.schema.empty()) out += '\n';
   out += schema_changes_text(detail.schema);

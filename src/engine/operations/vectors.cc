@@ -65,14 +65,12 @@ std::size_t vector_size(const Value& value) {
 }
 
 void append_shown_json(std::string& out, const Value& value, Vectors shown) {
-  if (shown == Vectors::kWhole || !contains_vector(value)) {
-    columnar::append_json(out, value);
-    return;
-  }
-  if (const std::size_t size = vector_size(value); size != 0) {
-    out += fmt::format("<vector of {} numbers>", size);
-    return;
-  }
+  if (shown == Vectors::kWhole || !contains_vector(value)) return columnar::append_json(out, value);
+  if (vector_size(value) == 0) return append_parts(out, value, shown, append_shown_json);
+  out += fmt::format("<vector of {} numbers>", vector_size(value));
+}
+
+void append_parts(std::string& out, const Value& value, Vectors shown, AppendValue* append) {
   const auto* const object = value.as<Value::Object>();
   const Value::List& parts = *parts_of_value(value);
   out += object != nullptr ? '{' : '[';
@@ -82,7 +80,7 @@ void append_shown_json(std::string& out, const Value& value, Vectors shown) {
       columnar::append_json_string(out, object->names[i]);
       out += ':';
     }
-    append_shown_json(out, parts[i], shown);
+    append(out, parts[i], shown);
   }
   out += object != nullptr ? '}' : ']';
 }

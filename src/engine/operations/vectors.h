@@ -46,6 +46,9 @@ std::size_t vector_size(const Value& value);
 void append_shown_json(std::string& out, const Value& value, Vectors shown);
 /// The same for append_readable().
 void append_readable(std::string& out, const Value& value, Vectors shown);
+using AppendValue = void(std::string& out, const Value& value, Vectors shown);
+/// Appends a list or an object, whose parts `append` writes.
+void append_parts(std::string& out, const Value& value, Vectors shown, AppendValue* append);
 /// For a table: the text of a value that has vectors, with their sizes. Any other value as it is.
 Value with_vector_sizes(const Value& value);
 

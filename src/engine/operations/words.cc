@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
 
 namespace braid::ops {
@@ -17,10 +18,7 @@ std::optional<double> seconds_of(std::string_view word) {
 }
 
 std::optional<std::uint64_t> count_of(std::string_view word) {
-  std::uint64_t count = 0;
-  const char* const end = word.data() + word.size();
-  const auto [rest, fault] = std::from_chars(word.data(), end, count);
-  return fault == std::errc{} && rest == end ? std::optional(count) : std::nullopt;
+  return base::parse_number<std::uint64_t>(word);
 }
 
 std::optional<Fence> fence_of(std::string_view word) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Derives a procedure from each row: `tag create` becomes braid.tag.create(name, options). The
-// required fields are its arguments, and each object or row of the result is one `value`.
+// Runs a row of the table of operations as a procedure.
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include <fmt/format.h>
@@ -22,7 +20,9 @@
 #include "engine/operations/common_fields.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
+#include "engine/procedures/procedure_forms.h"
 #include "engine/procedures/procedures.h"
+#include "engine/statements/branch_statement.h"
 #include "engine/statements/stored_rows.h"
 #include "formats/json/json.h"
 #include "txn/write/rehearsal.h"
@@ -35,25 +35,18 @@ constexpr std::string_view kNoOptions[] = {"as",  "idempotency_key", "format", "
                                            "raw", "split",           "vectors"};
 constexpr std::string_view kRevisionFields[] = {"at", "from", "commit", "source", "into"};
 
-/// A revision that options can replace stays an argument, which is then null.
-bool is_argument(const ops::Field& field) {
-  return !field.is_local && (field.is_required || (field.is_positional && field.is_revision));
+bool is_argument(const ProcedureForm& form, std::string_view field) {
+  return std::ranges::count(form.arguments, field) > 0;
 }
 
-std::string procedure_name(const ops::Operation& row) {
-  std::string name = "braid.";
-  for (char before = 0; const char c : row.name) {
-    if (c != '-') name += before == '-' ? static_cast<char>(std::toupper(c)) : c;
-    before = c;
-  }
-  std::ranges::replace(name, ' ', '.');
-  return name;
-}
-
-std::vector<api::Field> procedure_fields(const ops::Operation& row) {
-  std::vector<api::Field> fields = api::fields_of(row);
-  std::erase_if(fields,
-                [](const auto& one) { return std::ranges::count(kNoOptions, one.name) > 0; });
+std::vector<api::Field> procedure_fields(const ProcedureForm& form) {
+  std::vector<api::Field> fields = api::fields_of(*form.row);
+  std::erase_if(fields, [&](const api::Field& one) {
+    const bool is_fixed =
+        json::find(form.presets, one.name == "branch" ? "into" : one.name) != nullptr;
+    return std::ranges::count(kNoOptions, one.name) > 0 ||
+           (is_fixed && !is_argument(form, one.name));
+  });
   return fields;
 }
 
@@ -103,13 +96,9 @@ class ProcedureCall final : public ops::Call {
   }
   /// A merge, revert or cherry-pick has its warnings in its result, and sends no notices.
   void take_merge_warnings(const Value::Object& result) {
-    const Value* const listed = json::find(result, "warnings");
-    if (listed == nullptr || !listed->is<Value::List>() || json::find(result, "outcome") == nullptr)
-      return;
-    for (const Value& each : *listed->as<Value::List>()) {
-      if (const auto* const text = each.as<std::string>())
-        out_.warnings.push_back(Warning::received(*text));
-    }
+    if (!json::value_in(result, "conflicts").is<Value::List>()) return;
+    for (const Value& each : json::member<Value::List>(result, "warnings"))
+      out_.warnings.push_back(Warning::received(*each.as<std::string>()));
   }
   Status send_rows(const QueryResult& rows, bool /*continues*/) override {
     for (const auto& row : rows.rows) BRAID_TRY(send({{rows.columns, row}}));
@@ -159,35 +148,63 @@ Status add_origin(const ops::Operation& row, StatementOrigin origin, Value::Obje
   return Unit{};
 }
 
-Result<Value::Object> given_fields(const ops::Operation& row, apoc::Routine& call,
+/// The guides also show `deleteSource`, and the row of a comment as {type, id, edge}.
+Value::Object with_field_names(const ProcedureForm& form, Value::Object options) {
+  if (form.operation == "request comment" && json::find(options, "id") != nullptr) {
+    const Value::List row = {json::text_in(options, "type"), json::value_in(options, "id")};
+    const char* const kind = json::member<bool>(options, "edge") ? "edge" : "node";
+    Value::Object named = json::object({{kind, row}});
+    for (std::size_t i = 0; i < options.names.size(); ++i) {
+      if (!base::is_one_of(options.names[i], {"type", "id", "edge"}))
+        json::set(named, options.names[i], options.values[i]);
+    }
+    options = std::move(named);
+  }
+  for (std::string& name : options.names) {
+    std::string field = base::snake_case(name);
+    if (field == "delete_source") field = "delete_branch";
+    if (form.row->find(field) != nullptr) name = std::move(field);
+  }
+  return options;
+}
+
+Result<Value::Object> given_fields(const ProcedureForm& form, apoc::Routine& call,
                                    const StatementOrigin& origin) {
+  const ops::Operation& row = *form.row;
   const auto& caller = Handles::caller(origin.graph);
-  if (caller != nullptr && caller->is_mcp && !ops::is_offered(row, &ops::Omissions::mcp)) {
-    return Error(ErrorCode::denied, procedure_name(row) + " is not available through MCP")
+  if (caller != nullptr && caller->is_mcp && !form.has_columns &&
+      !ops::is_offered(row, &ops::Omissions::mcp)) {
+    return Error(ErrorCode::denied, form.name() + " is not available through MCP")
         .with("remedy", "ask the operator");
   }
-  api::Route declared;
-  declared.request = procedure_fields(row);
   Value::Object fields;
-  for (const api::Field& field : declared.request) {
-    if (!is_argument(row.named(field.name))) continue;
-    BRAID_ASSIGN(Value argument, call.graph.to_value(call[fields.names.size()]));
-    json::set(fields, field.name, std::move(argument));
+  std::optional<Value::Object> options;
+  for (std::size_t i = 0; i <= form.arguments.size(); ++i) {
+    BRAID_ASSIGN(Value argument, call.graph.to_value(call[i]));
+    if (argument.is_null()) continue;
+    if (options) return api::field_error("options", "must be the last argument");
+    if (i >= form.required && argument.is<Value::Object>()) {
+      options = with_field_names(form, *argument.as<Value::Object>());
+    } else if (i < form.arguments.size()) {
+      json::set(fields, form.arguments[i], std::move(argument));
+    }
   }
-  BRAID_ASSIGN(const Value options, call.graph.to_value(call[fields.names.size()]));
-  const auto* const map = options.as<Value::Object>();
-  for (std::size_t i = 0; map != nullptr && i < map->names.size(); ++i) {
-    std::string name = base::snake_case(map->names[i]);
-    if (row.find(name) == nullptr) name = map->names[i];
-    if (is_argument(row.named(name)))
-      return api::field_error(name, "is an argument, not an option");
-    if (json::find(fields, name) != nullptr)
+  for (std::size_t i = 0; options && i < options->names.size(); ++i) {
+    const std::string& name = options->names[i];
+    if (is_argument(form, name)) return api::field_error(name, "is an argument, not an option");
+    if (std::ranges::count(options->names, name) > 1)
       return api::field_error(name, "is given in two spellings");
-    const auto* const time = map->values[i].as<DateTime>();
+    const auto* const time = options->values[i].as<DateTime>();
     const bool is_text = time != nullptr && row.named(name).type == ops::FieldType::kText;
-    json::set(fields, name, is_text ? Value(columnar::to_text(*time)) : map->values[i]);
+    json::set(fields, name, is_text ? Value(columnar::to_text(*time)) : options->values[i]);
   }
+  api::Route declared;
+  declared.request = procedure_fields(form);
   BRAID_TRY(api::check_fields(declared, fields));
+  for (std::size_t i = 0; i < form.presets.names.size(); ++i) {
+    if (json::find(fields, form.presets.names[i]) == nullptr)
+      json::set(fields, form.presets.names[i], form.presets.values[i]);
+  }
   BRAID_TRY(add_origin(row, origin, fields));
   return fields;
 }
@@ -209,9 +226,10 @@ Status add_write_options(const MutateOptions& how, ops::Arguments& arguments) {
   return Unit{};
 }
 
-Result<StatementResult> call_row(const ops::Operation& row, const Value::Object& fields,
+Result<StatementResult> call_row(const ProcedureForm& form, const Value::Object& fields,
                                  const Graph& graph, const MutateOptions& how,
                                  base::Reservation* memory = nullptr) {
+  const ops::Operation& row = *form.row;
   QueryResult result;
   Receipt receipt;
   const Status done = [&]() -> Status {
@@ -227,7 +245,16 @@ Result<StatementResult> call_row(const ops::Operation& row, const Value::Object&
   // The rows report these, so the statement does not repeat them.
   receipt.results.clear();
   receipt.vectors_missing = 0;
-  if (done) return StatementResult{std::move(receipt), std::move(result)};
+  const bool yields_conflicts =
+      form.has_columns && !result.rows.empty() &&
+      (json::member<bool>(fields, "dry_run") || json::text_in(fields, "strategy") == "manual");
+  if (done || (yields_conflicts && done.error().code() == ErrorCode::merge_conflicts)) {
+    for (const std::vector<Value>& each : std::exchange(result.rows, {})) {
+      std::ranges::move(form.rows_of(*each.front().as<Value::Object>(), result.warnings),
+                        std::back_inserter(result.rows));
+    }
+    return StatementResult{std::move(receipt), std::move(result)};
+  }
   constexpr std::size_t kDetailBytesMax = 16'384;
   const Error error = base::without_span(base::spell(done.error(), spell_in_cypher));
   if (result.rows.empty() || error.kind() == ErrorKind::kDenied) return error;
@@ -235,21 +262,26 @@ Result<StatementResult> call_row(const ops::Operation& row, const Value::Object&
   return error.with("result", text.substr(0, base::utf8_end(text)));
 }
 
-Status yield_values(const ops::Operation& row, apoc::Routine& call, StatementOrigin origin) {
+/// What it reads would be missing from the read set, or would not be the statement's state.
+Status check_read_alone(const ProcedureForm& form, apoc::Routine& call, StatementOrigin& origin) {
   if (call.request().use_snapshot) {
     BRAID_ASSIGN(origin, call.request().use_snapshot().origin());
   }
-  // What it reads would be missing from the read set, or would not be the statement's state.
   if (const auto& flag = call.request().has_unrecorded_read) {
     *flag = true;
   } else if (origin.root == nullptr || origin.merged) {
-    return Error(ErrorCode::unsupported,
-                 procedure_name(row) + " cannot be part of a write or a check")
+    return Error(ErrorCode::unsupported, form.name() + " cannot be part of a write or a check")
         .with("remedy", "call it in a query of its own");
   }
-  BRAID_ASSIGN(const Value::Object fields, given_fields(row, call, origin));
+  return Unit{};
+}
+
+Status yield_values(const ProcedureForm& form, apoc::Routine& call, StatementOrigin origin) {
+  // The guides say that those of branches and requests see the current heads.
+  if (!form.has_columns) BRAID_TRY(check_read_alone(form, call, origin));
+  BRAID_ASSIGN(const Value::Object fields, given_fields(form, call, origin));
   base::Reservation memory(call.budget);
-  BRAID_ASSIGN(const StatementResult result, call_row(row, fields, origin.graph, {}, &memory));
+  BRAID_ASSIGN(const StatementResult result, call_row(form, fields, origin.graph, {}, &memory));
   return emit_values(call, result.returned.rows);
 }
 
@@ -267,17 +299,21 @@ std::optional<CommitId> resolve_field(const ops::Operation& row, const Value::Ob
   return commit ? std::optional(commit->value_or(CommitId{})) : std::nullopt;
 }
 
-Result<BoundCommand> bind_row(const ops::Operation& row, apoc::Routine& call,
+Result<BoundCommand> bind_row(const ProcedureForm& form, apoc::Routine& call,
                               const StatementOrigin& origin) {
-  BRAID_ASSIGN(const Value::Object fields, given_fields(row, call, origin));
+  BRAID_ASSIGN(Value::Object given, given_fields(form, call, origin));
   BoundCommand out;
-  out.takes_leases = row.takes_leases;
-  out.replays_rows = true;
+  out.takes_leases = form.row->takes_leases;
+  out.replays_rows = !form.has_columns;
+  const auto fields = std::make_shared<Value::Object>(std::move(given));
   const auto resolved = std::make_shared<std::optional<CommitId>>();
-  out.run = [&row, fields, resolved](Graph& graph, MutateOptions how) -> Result<StatementResult> {
-    if (write::is_rehearsed(how) && !*resolved) *resolved = resolve_field(row, fields, graph, how);
+  out.run = [&form, fields, resolved](Graph& graph, MutateOptions how) -> Result<StatementResult> {
+    if (write::is_rehearsed(how) && !*resolved) {
+      *resolved = form.resolve != nullptr ? form.resolve(graph, *fields)
+                                          : resolve_field(*form.row, *fields, graph, how);
+    }
     how.resolved = *resolved;
-    return call_row(row, fields, graph, how);
+    return call_row(form, *fields, graph, how);
   };
   return out;
 }
@@ -291,10 +327,17 @@ std::string cypher_sentence(base::MarkedView marked) {
   return text + '.';
 }
 
-std::string argument_text(const ops::Field& field) {
-  if (field.is_file()) return "The contents of the file, not its name.";
-  return cypher_sentence(field.description()) +
-         (field.is_required ? "" : " Pass null if an option takes its place.");
+cypher::FieldHelp argument_help(const ProcedureForm& form, std::string_view name) {
+  const ops::Field field = form.row->named(name);
+  cypher::FieldHelp help{.name = form.argument_name(name),
+                         .description = cypher_sentence(field.help)};
+  if (field.is_file()) help.description = "The contents of the file, not its name.";
+  if (!field.is_required && !form.has_columns)
+    help.description += " Pass null if an option takes its place.";
+  const std::string preset = json::text_in(form.presets, name);
+  const std::string_view fallback = preset.empty() ? field.default_value : preset;
+  if (!fallback.empty()) help.fallback = fmt::format("'{}'", fallback);
+  return help;
 }
 
 std::string option_keys_text(std::vector<std::string> keys) {
@@ -305,66 +348,39 @@ std::string option_keys_text(std::vector<std::string> keys) {
   return fmt::format("The keys are `{}` and `{}`.", fmt::join(keys, "`, `"), last);
 }
 
-cypher::RoutineHelp help_of_row(const ops::Operation& row) {
-  cypher::RoutineHelp help{procedure_name(row), cypher_sentence(row.summary)};
-  std::vector<std::string> keys;
-  for (const api::Field& offered : procedure_fields(row)) {
-    const ops::Field field = row.named(offered.name);
-    if (is_argument(field)) {
-      help.arguments.push_back({.name = offered.name, .description = argument_text(field)});
-    } else {
-      keys.push_back(offered.name);
-    }
-  }
-  help.arguments.push_back({.name = "options", .description = option_keys_text(std::move(keys))});
-  return help;
-}
-
-ProcedureFamily derive_procedures() {
-  ProcedureFamily all = request_family();
-  all.readers.push_back(merge_preview_procedure());
-  all.commands.push_back(merge_procedure());
-  const ProcedureFamily below{branch_readers(), branch_commands()};
-  for (const ops::Operation& row : ops::all_operations()) {
-    algebra::ProcedureSignature signature{
-        procedure_name(row), {}, 0, {{"value", datum::Type::map}}};
-    const auto is_in = [&](const ProcedureFamily& family) {
-      const auto is_same = [&](const auto& other) { return other.name == signature.name; };
-      return std::ranges::any_of(family.readers, is_same) ||
-             std::ranges::any_of(family.commands, is_same);
-    };
-    if (!ops::is_offered(row, &ops::Omissions::cypher) || is_in(all) || is_in(below)) continue;
-    for (const ops::Field& field : row.fields) {
-      if (!is_argument(field)) continue;
-      const bool is_integer = field.type == ops::FieldType::kInteger;
-      signature.arguments.push_back(
-          {std::string(field.name), is_integer ? datum::Type::integer : datum::Type::string});
-    }
-    signature.required_arguments = signature.arguments.size();
-    signature.arguments.push_back({"options", datum::Type::map});
-    if (row.access.writes()) {
-      all.commands.emplace_back(std::move(signature), std::bind_front(bind_row, std::cref(row)));
-      all.commands.back().may_share = row.access.actions.front() == Action::kDomainChange;
-    } else {
-      all.readers.push_back(
-          define_reader(std::move(signature), std::bind_front(yield_values, std::cref(row))));
-    }
-  }
-  return all;
-}
-
 }  // namespace
 
 std::vector<cypher::RoutineHelp> operation_help() {
   std::vector<cypher::RoutineHelp> all;
-  for (const ops::Operation& row : ops::all_operations()) {
-    if (ops::is_offered(row, &ops::Omissions::cypher)) all.push_back(help_of_row(row));
+  for (const ProcedureForm& form : procedure_forms()) {
+    cypher::RoutineHelp& help = all.emplace_back(cypher::RoutineHelp{
+        form.name(),
+        cypher_sentence(form.other_name.empty() ? form.row->summary : form.other_summary)});
+    for (const std::string_view name : form.arguments)
+      help.arguments.push_back(argument_help(form, name));
+    std::vector<std::string> keys;
+    for (const api::Field& field : procedure_fields(form)) {
+      if (!is_argument(form, field.name)) keys.push_back(field.name);
+    }
+    help.arguments.push_back({.name = "options", .description = option_keys_text(std::move(keys))});
   }
   return all;
 }
 
 const ProcedureFamily& operation_family() {
-  static const ProcedureFamily kAll = derive_procedures();
+  static const ProcedureFamily kAll = [] {
+    ProcedureFamily all;
+    for (const ProcedureForm& form : procedure_forms()) {
+      if (form.writes()) {
+        all.commands.emplace_back(form.signature(), std::bind_front(bind_row, std::cref(form)));
+        all.commands.back().may_share = form.row->access.actions.front() == Action::kDomainChange;
+      } else {
+        all.readers.push_back(
+            define_reader(form.signature(), std::bind_front(yield_values, std::cref(form))));
+      }
+    }
+    return all;
+  }();
   return kAll;
 }
 

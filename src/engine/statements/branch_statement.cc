@@ -38,6 +38,78 @@ Value row_cell(std::optional<RowState>& row, bool is_edge) {
   return std::move(object);
 }
 
+Value commit_cell(const std::optional<CommitId>& commit) {
+  return commit ? Value(commit->to_string()) : Value();
+}
+
+Result<QueryResult> branch_rows(const Graph& graph) {
+  BRAID_ASSIGN(const std::vector<BranchInfo> branches, graph.branches());
+  QueryResult out{{"branch", "commit", "version"}, {}};
+  for (const BranchInfo& branch : branches) {
+    out.rows.push_back(
+        {branch.name, commit_cell(branch.commit), static_cast<std::int64_t>(branch.version.value)});
+  }
+  return out;
+}
+
+Value changes_cell(const MergeResult& plan) {
+  Value::List changes;
+  for (const TypeChange& each : plan.changes) {
+    changes.emplace_back(Value::Object{{"type", "inserted", "updated", "deleted"},
+                                       {each.type, each.inserted, each.updated, each.deleted}});
+  }
+  return changes;
+}
+
+Value conflicts_cell(const MergeResult& plan) {
+  Value::List conflicts;
+  for (const MergeConflict& each : plan.conflicts) {
+    if (each.resolution) continue;
+    Value::Object cell{
+        {"kind", "type", "id", "property", "base", "ours", "theirs", "subject", "oursDeletes",
+         "theirsDeletes"},
+        {name_of(each.kind), each.type, text_cell(each.row), text_cell(each.property), each.base,
+         each.ours, each.theirs, text_cell(each.subject), text_cell(each.ours_deletes),
+         text_cell(each.theirs_deletes)}};
+    if (!each.suggested_rule.empty()) {
+      cell.names.emplace_back("suggestedRule");
+      cell.values.emplace_back(each.suggested_rule);
+    }
+    conflicts.emplace_back(std::move(cell));
+  }
+  return conflicts;
+}
+
+/// Without `from`, it deletes the branch.
+Result<StatementResult> create_or_delete_branch(Graph& graph, const std::string& name,
+                                                const std::optional<std::string>& from,
+                                                const MutateOptions& options) {
+  if (options.if_commit || options.if_version) {
+    return Error(
+        ErrorCode::bad_request,
+        "branch create and branch delete take no expected commit or version; leave it out");
+  }
+  const bool creates = from.has_value();
+  BranchOptions how{.actor = options.actor,
+                    .purpose = options.purpose,
+                    .key = options.key,
+                    .fence = options.fence,
+                    .resolved = options.resolved};
+  if (creates) how.from = *from;
+  BRAID_ASSIGN(const BranchReceipt done,
+               creates ? graph.create_branch(name, how) : graph.delete_branch(name, how));
+  StatementResult out;
+  out.receipt.version = done.version;
+  out.receipt.position = done.position;
+  out.receipt.key = done.key;
+  out.receipt.key_valid_until_ms = done.key_valid_until_ms;
+  out.receipt.replayed = done.replayed;
+  out.returned.columns = {"kind", "branch", "commit"};
+  out.returned.rows.push_back(
+      {creates ? "created" : "deleted", done.name, commit_cell(done.commit)});
+  return out;
+}
+
 QueryResult merge_plan_row(const MergeResult& plan) {
   QueryResult out{{"merge", "base", "changes", "conflicts"}, {}};
   out.rows.push_back({merge_outcome_name(plan.outcome), commit_cell(plan.base), changes_cell(plan),
@@ -79,36 +151,30 @@ Result<StatementResult> merge_branches(Graph& graph, const BranchStatement& stat
   MergeOptions how{options};
   how.branch = statement.other.value_or(options.branch);
   BRAID_ASSIGN(const MergeResult merged, graph.merge(statement.name, how));
-  BRAID_TRY(check_no_conflicts(
-      merged, "add \"dry run\" to list them; resolve them with <@branch merge <strategy>>"_refs));
+  if (const auto count = std::ranges::count(
+          merged.conflicts, false, [](const auto& each) { return each.resolution.has_value(); });
+      count > 0) {
+    return Error(ErrorCode::merge_conflicts,
+                 fmt::format("{} unresolved conflict{}; the branch is unchanged", count,
+                             count == 1 ? "" : "s"))
+        .with("remedy",
+              "add \"dry run\" to list them; resolve them with <@branch merge <strategy>>"_refs);
+  }
   StatementResult out{merged.receipt.value_or(Receipt()),
                       {{"kind", "branch", "commit", "merge"}, {}}};
   out.returned.rows.push_back(
       {"merged", how.branch, commit_cell(out.receipt.commit), merge_outcome_name(merged.outcome)});
-  return with_merge_warnings(std::move(out), merged);
+  std::ranges::copy(merged.warnings, std::back_inserter(out.returned.warnings));
+  return out;
 }
 
 }  // namespace
 
 Value text_cell(const std::string& text) { return text.empty() ? Value() : Value(text); }
 
-Value commit_cell(const std::optional<CommitId>& commit) {
-  return commit ? Value(commit->to_string()) : Value();
-}
-
 const char* merge_outcome_name(MergeResult::Outcome outcome) {
   constexpr const char* kNames[] = {"already_up_to_date", "fast_forward", "merged", "conflicts"};
   return kNames[static_cast<std::size_t>(outcome)];
-}
-
-Result<QueryResult> branch_rows(const Graph& graph) {
-  BRAID_ASSIGN(const std::vector<BranchInfo> branches, graph.branches());
-  QueryResult out{{"branch", "commit", "version"}, {}};
-  for (const BranchInfo& branch : branches) {
-    out.rows.push_back(
-        {branch.name, commit_cell(branch.commit), static_cast<std::int64_t>(branch.version.value)});
-  }
-  return out;
 }
 
 QueryResult diff_rows(Diff diff) {
@@ -130,87 +196,6 @@ QueryResult diff_rows(Diff diff) {
     out.rows.push_back({kind, row.type, row.id, row_cell(row.before, row.is_edge),
                         row_cell(row.after, row.is_edge)});
   }
-  return out;
-}
-
-Value changes_cell(const MergeResult& plan) {
-  Value::List changes;
-  for (const TypeChange& each : plan.changes) {
-    changes.emplace_back(Value::Object{{"type", "inserted", "updated", "deleted"},
-                                       {each.type, each.inserted, each.updated, each.deleted}});
-  }
-  return changes;
-}
-
-Value conflicts_cell(const MergeResult& plan) {
-  Value::List conflicts;
-  for (const MergeConflict& each : plan.conflicts) {
-    if (each.resolution) continue;
-    Value::Object cell{
-        {"kind", "type", "id", "property", "base", "ours", "theirs", "subject", "oursDeletes",
-         "theirsDeletes"},
-        {name_of(each.kind), each.type, text_cell(each.row), text_cell(each.property), each.base,
-         each.ours, each.theirs, text_cell(each.subject), text_cell(each.ours_deletes),
-         text_cell(each.theirs_deletes)}};
-    if (!each.suggested_rule.empty()) {
-      cell.names.emplace_back("suggestedRule");
-      cell.values.emplace_back(each.suggested_rule);
-    }
-    conflicts.emplace_back(std::move(cell));
-  }
-  return conflicts;
-}
-
-StatementResult with_merge_warnings(StatementResult done, const MergeResult& merged) {
-  for (const CombinedProperty& each : merged.combined) {
-    if (!each.rule.empty()) continue;
-    done.returned.warnings.push_back(
-        base::note("equal_numbers", fmt::format("both sides set {}.{} to the same number, which "
-                                                "counts once; if it is a counter, it needs "
-                                                "the merge rule sum",
-                                                each.type, each.property)));
-  }
-  done.returned.warnings.insert(done.returned.warnings.end(), merged.warnings.begin(),
-                                merged.warnings.end());
-  return done;
-}
-
-Status check_no_conflicts(const MergeResult& merged, std::string remedy) {
-  if (merged.outcome != MergeResult::Outcome::kConflicts) return Unit{};
-  const auto count = std::ranges::count_if(
-      merged.conflicts, [](const MergeConflict& each) { return !each.resolution; });
-  return Error(ErrorCode::merge_conflicts,
-               fmt::format("{} unresolved conflict{}; the branch is unchanged", count,
-                           count == 1 ? "" : "s"))
-      .with("remedy", std::move(remedy));
-}
-
-Result<StatementResult> create_or_delete_branch(Graph& graph, const std::string& name,
-                                                const std::optional<std::string>& from,
-                                                const MutateOptions& options) {
-  if (options.if_commit || options.if_version) {
-    return Error(
-        ErrorCode::bad_request,
-        "branch create and branch delete take no expected commit or version; leave it out");
-  }
-  const bool creates = from.has_value();
-  BranchOptions how{.actor = options.actor,
-                    .purpose = options.purpose,
-                    .key = options.key,
-                    .fence = options.fence,
-                    .resolved = options.resolved};
-  if (creates) how.from = *from;
-  BRAID_ASSIGN(const BranchReceipt done,
-               creates ? graph.create_branch(name, how) : graph.delete_branch(name, how));
-  StatementResult out;
-  out.receipt.version = done.version;
-  out.receipt.position = done.position;
-  out.receipt.key = done.key;
-  out.receipt.key_valid_until_ms = done.key_valid_until_ms;
-  out.receipt.replayed = done.replayed;
-  out.returned.columns = {"kind", "branch", "commit"};
-  out.returned.rows.push_back(
-      {creates ? "created" : "deleted", done.name, commit_cell(done.commit)});
   return out;
 }
 

@@ -3,7 +3,6 @@
 // Threads: any.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -26,22 +25,10 @@ Result<StatementResult> execute_branch_statement(GraphCore& core, std::string_vi
                                                  const Parameters& parameters,
                                                  const MutateOptions& options);
 
-// Shared with Cypher's braid.branch.* procedures.
+// These are shared with Cypher's procedures.
 
 Value text_cell(const std::string& text);
-Value commit_cell(const std::optional<CommitId>& commit);
-Value changes_cell(const MergeResult& plan);
-/// The unresolved ones.
-Value conflicts_cell(const MergeResult& plan);
-/// Warns of the increments that the merge may have lost, and repeats its own warnings.
-StatementResult with_merge_warnings(StatementResult done, const MergeResult& merged);
 const char* merge_outcome_name(MergeResult::Outcome outcome);
-Result<QueryResult> branch_rows(const Graph& graph);
 QueryResult diff_rows(Diff diff);
-Status check_no_conflicts(const MergeResult& merged, std::string remedy);
-/// Without `from`, it deletes the branch. Returns one row of `kind`, `branch` and `commit`.
-Result<StatementResult> create_or_delete_branch(Graph& graph, const std::string& name,
-                                                const std::optional<std::string>& from,
-                                                const MutateOptions& options);
 
 }  // namespace braid::engine

@@ -45,8 +45,8 @@ algebra::ProcedureSignatures built_in_procedures() {
       gds_procedures(),
       apoc::cypher_procedures(built_in_procedures),
   };
-  static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {
-      branch_commands(), periodic_commands(), schema_commands()};
+  static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {periodic_commands(),
+                                                                              schema_commands()};
   static const auto kSignatures = [] {
     std::vector<const algebra::ProcedureSignature*> signatures;
     for (const auto& family : kFamilies) {

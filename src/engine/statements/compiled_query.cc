@@ -137,8 +137,10 @@ Result<std::shared_ptr<const algebra::Statement>> CompiledQuery::plan(
     const runtime::Request& request, const datum::Budget& budget) const {
   constexpr std::uint64_t kComparisonInterval = 16;
   constexpr std::size_t kPlansMax = 8;
-  const std::pair kind(optimizer::guard_outcomes(guarded_, request.parameters),
-                       source.image.is_restricted());
+  algebra::Recording recording = request.recording();
+  if (!writes_ && recording == algebra::Recording::findings) recording = algebra::Recording::none;
+  const std::tuple kind(optimizer::guard_outcomes(guarded_, request.parameters),
+                        source.image.is_restricted(), recording);
   const Position position = source.image.lineage().front().up_to;
   std::shared_ptr<const SizedPlan> known;
   const auto statement_of_known = [&known] {
@@ -164,8 +166,11 @@ Result<std::shared_ptr<const algebra::Statement>> CompiledQuery::plan(
     return statement_of_known();
   const auto made = std::make_shared<SizedPlan>();
   std::optional<algebra::Statement> resolved;
-  if (!guarded_.empty())
-    optimizer::resolve_guards(resolved.emplace(statement_).relation, request.parameters);
+  if (!guarded_.empty() || recording != algebra::Recording::none) {
+    resolved = statement_;
+    if (!guarded_.empty()) optimizer::resolve_guards(resolved->relation, request.parameters);
+    algebra::mark_uses(*resolved, recording);
+  }
   BRAID_ASSIGN(made->statement, runtime::make_plan(resolved ? *resolved : statement_, source,
                                                    request.options, budget, &made->sizes));
   const env::Lock lock(mutex_);

@@ -14,6 +14,7 @@
 #include "engine/statements/query_cache.h"
 #include "query/lang/gq/compile.h"
 #include "query/plan/table_write.h"
+#include "query/plan/use_marking.h"
 #include "query/runtime/planning.h"
 
 namespace braid::cypher {
@@ -93,9 +94,10 @@ class CompiledQuery {
   };
 
   mutable env::Mutex mutex_;
-  /// By the outcomes of the guards, and whether the caller is under row rules, whose plans use
-  /// fewer statistics.
-  mutable std::map<std::pair<std::string, bool>, CachedPlan> plans_ BRAID_GUARDED_BY(mutex_);
+  /// By the outcomes of the guards, whether the caller is under row rules, whose plans use fewer
+  /// statistics, and what the plan records.
+  using PlanKey = std::tuple<std::string, bool, algebra::Recording>;
+  mutable std::map<PlanKey, CachedPlan> plans_ BRAID_GUARDED_BY(mutex_);
   mutable MissingNames missing_names_;
 };
 

@@ -114,7 +114,8 @@ Result<Receipt> mutate_text(GraphCore& core, std::string_view text, const Parame
     BRAID_ASSIGN(StatementResult done, front_end_execute(core, query, parameters, options));
     return std::move(done.receipt);
   };
-  return write_identified({text, options.name, options.language}, commit);
+  std::string storage;
+  return commit(identified({text, options.name, options.language}, storage));
 }
 
 Result<StatementResult> commit_mutation(GraphCore& core, const QueryText& query,
@@ -147,10 +148,10 @@ Result<StatementResult> commit_with_operations(const Graph& graph, const Transac
     BRAID_ASSIGN(const write::Writer* const side, core.writer());
     const auto options = permit.options(given);
     if (transaction.mutation) {
-      return write_identified(
-          {*transaction.mutation, given.name, given.language}, [&](const QueryText& query) {
-            return commit_mutation(core, query, transaction, *options, wants_rows);
-          });
+      std::string storage;
+      return commit_mutation(
+          core, identified({*transaction.mutation, given.name, given.language}, storage),
+          transaction, *options, wants_rows);
     }
     StatementResult result;
     BRAID_ASSIGN(result.receipt, write::commit_operations(*side, transaction.operations, *options));

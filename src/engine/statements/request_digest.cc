@@ -68,16 +68,6 @@ QueryText identified(QueryText query, std::string& storage) {
   return query;
 }
 
-std::vector<std::string> released_texts(const QueryText& query) {
-  const std::string_view inner = trimmed(query.text, query.language);
-  std::vector<std::string> texts{std::string(query.text), std::string(inner)};
-  // The command line added a line end to .gq, and could not find the end of some SQL strings.
-  if (query.language == Language::kGq) texts.push_back(texts[0] + '\n');
-  if (query.language == Language::kSql) texts.emplace_back(inner.begin(), query.text.end());
-  texts.erase(std::unique(texts.begin(), texts.end()), texts.end());
-  return texts;
-}
-
 bool is_other_request(const Error& error) {
   const std::string* const differs = error.detail("differs");
   return error.code() == ErrorCode::idempotency_conflict && differs != nullptr &&

@@ -12,7 +12,7 @@
 #include "engine/statements/query_run.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/cypher/schema_command.h"
-#include "txn/merge/named_operation.h"
+#include "txn/migration/named_operation.h"
 
 namespace braid::engine {
 namespace {
@@ -27,8 +27,7 @@ Status check_schema_permission(GraphCore& core, const MutateOptions& options) {
 Result<schema::NamedEdit> evaluate_command(GraphCore& core, const cypher::SchemaCommand& command,
                                            const Parameters& parameters,
                                            const MutateOptions& options) {
-  if (command.settings.empty() || command.defect)
-    return cypher::bind_command(command, parameters, {});
+  if (command.settings.empty()) return cypher::bind_command(command, parameters, {});
   QueryOptions limits;
   if (options.memory_bytes_max != 0) limits.memory_bytes_max = options.memory_bytes_max;
   limits.time_ms_max = options.time_ms_max;
@@ -80,12 +79,9 @@ Result<BoundSchemaStatement> bind_schema_statement(GraphCore& core, const Compil
                                                    const MutateOptions& options) {
   const cypher::SchemaCommand& command = *compiled.schema_command();
   const Status allowed = check_schema_permission(core, options);
-  if (is_optional_schema_statement(compiled)) {
-    if (!allowed && allowed.error().code() == ErrorCode::denied)
-      return BoundSchemaStatement{std::nullopt, {skipped_index_warning(allowed.error())}};
-    if (command.defect)
-      return BoundSchemaStatement{std::nullopt, {skipped_index_warning(*command.defect)}};
-  }
+  if (is_optional_schema_statement(compiled) && !allowed &&
+      allowed.error().code() == ErrorCode::denied)
+    return BoundSchemaStatement{std::nullopt, {skipped_index_warning(allowed.error())}};
   if (!allowed) return allowed.error();
   BRAID_TRY(compiled.bind(parameters));
   Result<schema::NamedEdit> edit = evaluate_command(core, command, parameters, options);

@@ -13,7 +13,7 @@
 #include "braid/warning.h"
 #include "engine/statements/compiled_query.h"
 #include "storage/schema/named_edit.h"
-#include "txn/merge/named_operation.h"
+#include "txn/migration/named_operation.h"
 #include "txn/write/gateway.h"
 
 namespace braid::engine {

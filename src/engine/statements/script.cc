@@ -204,7 +204,7 @@ void Script::complete_gq(const Parameters& parameters) {
     if (gq::first_token(text_.substr(end)) == ";") text_ = text_.substr(0, end);
   }
   if (!is_bare_gq(text_)) return;
-  mark_bytes_ = text_.starts_with("\xEF\xBB\xBF") ? 3 : 0;
+  mark_bytes_ = base::mark_bytes(text_);
   text_.remove_prefix(mark_bytes_);
   completed_ =
       fmt::format("{}{}) {{\n{}\n}}", kBareGqHead, gq_declarations(text_, parameters), text_);

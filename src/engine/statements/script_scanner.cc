@@ -6,6 +6,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/line_ends.h"
+#include "base/util/source_span.h"
 #include "base/util/utf8.h"
 #include "query/lang/cypher/lexer.h"
 #include "query/lang/gq/lexer.h"
@@ -13,7 +14,6 @@
 namespace braid::engine {
 namespace {
 
-constexpr std::string_view kScriptMark = "\xEF\xBB\xBF";
 constexpr std::string_view kScriptBlanks = " \t\r\n";
 
 /// The size of the white space character at the start of `text`, or 0.
@@ -35,7 +35,7 @@ std::size_t sql_name_bytes(std::string_view text, bool is_tag) {
 
 /// For SPARQL and GraphQL, whose comments at the end only a lexer can tell from IRIs and strings.
 std::string_view trimmed_document(std::string_view text) {
-  if (text.starts_with(kScriptMark)) text.remove_prefix(kScriptMark.size());
+  text = base::without_mark(text);
   while (text.starts_with('#') || text.substr(0, 1).find_first_of(kScriptBlanks) == 0)
     text.remove_prefix(text[0] == '#' ? std::min(base::find_line_end(text), text.size()) : 1);
   text = base::trim_end(text, kScriptBlanks);
@@ -56,14 +56,7 @@ bool has_cr_as_data(std::string_view text) {
 }  // namespace
 
 void ScriptScanner::advance(std::string_view text, std::size_t bytes) {
-  for (; bytes > 0 && here_.byte < text.size(); --bytes, ++here_.byte) {
-    if (base::ends_line(text, here_.byte)) {
-      ++here_.line;
-      here_.column = 1;
-    } else if ((static_cast<unsigned char>(text[here_.byte]) & 0xC0U) != 0x80U) {
-      ++here_.column;
-    }
-  }
+  here_ = base::place_after(text, bytes, here_);
 }
 
 void ScriptScanner::extend_statement(std::string_view text, std::size_t bytes) {
@@ -124,7 +117,8 @@ void ScriptScanner::scan_token(std::string_view text) {
 }
 
 std::size_t ScriptScanner::scan(std::string_view text, bool stops_at_semicolon) {
-  if (here_.byte == 0 && text.starts_with(kScriptMark)) here_.byte = kScriptMark.size();
+  if (here_.byte == 0 && text.starts_with(base::kByteOrderMark))
+    here_.byte = base::kByteOrderMark.size();
   while (here_.byte < text.size()) {
     const std::string_view rest = text.substr(here_.byte);
     if (!closing_.empty()) {

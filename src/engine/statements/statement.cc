@@ -25,11 +25,10 @@ Result<QueryCursor> open_cursor(const std::shared_ptr<const engine::SnapshotCore
 Result<StatementResult> execute_identified(engine::GraphCore& core, const engine::QueryText& sent,
                                            const Parameters& parameters,
                                            const MutateOptions& options) {
-  return engine::write_identified(
-      sent, [&](const engine::QueryText& query) -> Result<StatementResult> {
-        BRAID_ASSIGN(StatementResult done, engine::execute_text(core, query, parameters, options));
-        return engine::with_vector_warnings(std::move(done));
-      });
+  std::string storage;
+  BRAID_ASSIGN(StatementResult done,
+               engine::execute_text(core, engine::identified(sent, storage), parameters, options));
+  return engine::with_vector_warnings(std::move(done));
 }
 
 }  // namespace

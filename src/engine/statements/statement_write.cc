@@ -233,6 +233,7 @@ Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
   request.wants_profile = compiled->statement().mode == algebra::Statement::Mode::profile;
   BRAID_ASSIGN(const write::Writer* const writer, core.writer());
   BRAID_ASSIGN(const auto root, core.root());
+  request.hash_salt = writer->hash_salt();
   if (root->branches.visible_count() > 1)
     request.id_basis = runtime::IdBasis{core.graph(), root->catalogs->first_names()};
   const bool calls_out = may_block(compiled->statement().relation);

@@ -184,6 +184,8 @@ Result<InputPaths> expand_input_paths(env::FileSystem& files, const Paths& names
                 "name the files, or a directory with files such as .csv, .json, .parquet or "
                 ".graphml");
     }
+    for (auto file = all.files.begin() + first; file != all.files.end() && name != "-"; ++file)
+      all.locations.try_emplace(*file, name);
     // Neo4j's edge files refer to ids that its node files define.
     std::stable_partition(all.files.begin() + first, all.files.end(), [](const std::string& path) {
       return path.find("node", path.rfind('/') + 1) != std::string::npos;

@@ -4,6 +4,7 @@
 // Threads: any.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -16,7 +17,9 @@ struct InputPaths {
   /// In the order in which they are loaded.
   std::vector<std::string> files;
   /// One line for each directory with entries that are left out.
-  std::vector<std::string> notes;
+  std::vector<std::string> notes = {};
+  /// For each file, the given name under which it was found.
+  std::map<std::string, std::string> locations = {};
 };
 
 /// Any other name stays as it is, and so does "-". `not_found` if a pattern or a directory has no

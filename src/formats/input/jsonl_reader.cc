@@ -3,25 +3,21 @@
 
 #include <algorithm>
 #include <cstring>
-#include <memory>
 
-#include <fmt/format.h>
 #include <simdjson.h>
 
 #include "base/util/assert.h"
 #include "base/util/line_ends.h"
 #include "base/util/quoting.h"
+#include "base/util/utf8.h"
 #include "formats/input/row_elements.h"
 
 namespace braid::load {
 namespace {
 
-constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 constexpr std::string_view kSpace = " \t\r\n";
 constexpr std::size_t kShownMax = 80;
 constexpr std::size_t kUnclosedLineBytesMax = std::size_t{64} << 10U;
-
-bool continues(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
 
 /// How long a character is by its first byte; at least 1.
 std::size_t character_size(char c) {
@@ -223,13 +219,13 @@ Result<bool> JsonlReader::fill() {
 
 Result<bool> JsonlReader::skip_to_record() {
   if (place_.byte == 0) {
-    while (window().size() < kByteOrderMark.size()) {
+    while (window().size() < base::kByteOrderMark.size()) {
       BRAID_ASSIGN(const bool more, fill());
       if (!more) break;
     }
-    if (window().starts_with(kByteOrderMark)) {
-      begin_ += kByteOrderMark.size();
-      place_.byte += kByteOrderMark.size();
+    if (window().starts_with(base::kByteOrderMark)) {
+      begin_ += base::kByteOrderMark.size();
+      place_.byte += base::kByteOrderMark.size();
     }
   }
   for (;;) {
@@ -375,7 +371,7 @@ JsonlReader::Place JsonlReader::place_after(std::string_view text) const {
     place.column = 1;
     text.remove_prefix(text.find_last_of("\r\n") + 1);
   }
-  const auto points = std::count_if(text.begin(), text.end(), [](char c) { return !continues(c); });
+  const auto points = std::count_if(text.begin(), text.end(), base::starts_character);
   place.column += static_cast<std::uint32_t>(points);
   return place;
 }

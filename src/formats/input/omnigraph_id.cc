@@ -8,6 +8,7 @@
 #include "base/util/ascii.h"
 #include "base/value/json_text.h"
 #include "base/value/value_text.h"
+#include "storage/table/endpoint_ids.h"
 
 namespace braid::load {
 namespace {
@@ -37,33 +38,6 @@ std::vector<std::string> id_members(std::string_view id) {
   }
 }
 
-template <class Number, class Wrapper = Number>
-Value key_number(std::string_view text, Value otherwise = {}) {
-  if (const auto number = base::parse_number<Number>(text)) return Wrapper{*number};
-  return otherwise;
-}
-
-/// Null if the text is not a value of this kind.
-Value key_member_value(columnar::ScalarKind kind, const std::string& text) {
-  using columnar::ScalarKind;
-  const auto or_null = [](const auto& parsed) { return parsed ? Value(*parsed) : Value(); };
-  switch (kind) {
-    case ScalarKind::boolean:
-      return text == "true" || text == "false" ? Value(text == "true") : Value();
-    case ScalarKind::i32: return key_number<std::int32_t>(text);
-    case ScalarKind::u32: return key_number<std::uint32_t>(text);
-    case ScalarKind::i64: return key_number<std::int64_t>(text);
-    case ScalarKind::u64: return key_number<std::uint64_t>(text);
-    case ScalarKind::f32: return key_number<float>(text);
-    case ScalarKind::f64: return key_number<double>(text);
-    case ScalarKind::date:
-      return key_number<std::int32_t, Date>(text, or_null(columnar::parse_date(text)));
-    case ScalarKind::date_time:
-      return key_number<std::int64_t, DateTime>(text, or_null(columnar::parse_date_time(text)));
-    default: return text;
-  }
-}
-
 }  // namespace
 
 bool is_key_sorted_by_name(const schema::RecordType& type) {
@@ -86,7 +60,7 @@ std::optional<std::string> canonical_id(const schema::Schema& schema,
     const std::string& text = texts.begin()[std::ranges::find(written, member) - written.begin()];
     if (member.kind == schema::Member::Kind::property) {
       members.push_back({&type.properties[member.property].type, &values[i]});
-      values[i] = key_member_value(members.back().type->kind, text);
+      values[i] = table::parse_key_member(members.back().type->kind, text);
     } else {
       const schema::EdgeType& edge = *schema.edge_type(type.id);
       const bool is_source = member.kind == schema::Member::Kind::source;

@@ -10,10 +10,13 @@
 
 #include "base/util/assert.h"
 #include "base/util/similar_name.h"
+#include "base/value/document_text.h"
 #include "base/value/value_text.h"
+#include "formats/input/document_reader.h"
 #include "formats/input/endpoint_id.h"
 #include "formats/input/omnigraph_id.h"
 #include "formats/input/schemaless_record.h"
+#include "formats/input/tabular/cell_value.h"
 #include "storage/schema/default_value.h"
 #include "storage/schema/endpoint_keys.h"
 
@@ -519,8 +522,22 @@ bool RecordParser::read_property(const JsonToken& name, std::size_t index) {
 std::optional<ValueProblem> RecordParser::read_value_of(std::size_t property, Value& out) {
   const ValueContext context{values_, warnings_, type_->properties[property].name, row_->line};
   std::optional<columnar::PropertyType> storage;
-  return read_value(cursor_, schema::written_type(type_->properties[property], storage), out,
-                    &context);
+  const columnar::PropertyType& type = schema::written_type(type_->properties[property], storage);
+  JsonCursor ahead = cursor_;
+  JsonToken token;
+  if (!values_.is_extended_json || !ahead.value(token) ||
+      (token.kind != Kind::object && token.kind != Kind::array))
+    return read_value(cursor_, type, out, &context);
+  Value document;
+  if (auto problem = read_document(cursor_ = ahead, token, document)) return problem;
+  const Result<Value> value = columnar::from_extended_json(document);
+  if (!value)
+    return ValueProblem{ErrorCode::type_error, value.error().message(), "JSON", token, {}};
+  auto problem = tabular::read_cell({.kind = tabular::Cell::Kind::kValue, .value = *value},
+                                    {.name = std::string(context.column), .values = values_}, type,
+                                    row_->line, warnings_, out);
+  if (problem) problem->token = token;
+  return problem;
 }
 
 bool RecordParser::identify() {

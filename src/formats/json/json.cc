@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include "base/util/line_ends.h"
+#include "base/util/source_span.h"
 #include "base/util/utf8.h"
 #include "base/value/document_text.h"
 #include "base/value/fields.h"
@@ -22,22 +22,6 @@ namespace {
 using columnar::JsonToken;
 
 constexpr std::size_t kJsonDepthMax = 256;
-
-SourceSpan span_at(std::string_view text, std::size_t byte, std::size_t length) {
-  SourceSpan span;
-  while (span.byte < byte) {
-    const std::size_t size = base::decode_utf8(text.substr(span.byte)).size;
-    if (base::ends_line(text, span.byte)) {
-      ++span.line;
-      span.column = 1;
-    } else {
-      ++span.column;
-    }
-    span.byte += std::max<std::size_t>(size, 1);
-  }
-  span.length = length;
-  return span;
-}
 
 /// Refuses repeated names, and counts memory.
 struct RequestRules {
@@ -53,8 +37,9 @@ struct RequestRules {
   std::map<std::size_t, std::set<std::string>> later_names = {};
 
   Error refuse(ErrorCode code, std::string message, const JsonToken& token) const {
-    return Error(code, std::move(message))
-        .at(span_at(text, token.begin, std::max(token.end, token.begin + 1) - token.begin));
+    SourceSpan span = base::place_after(text, token.begin);
+    span.length = std::max(token.end, token.begin + 1) - token.begin;
+    return Error(code, std::move(message)).at(span);
   }
 
   /// Counts an item that takes `bytes` besides the text of its token.
@@ -107,7 +92,7 @@ Result<Value> read_request(std::string_view text, bool is_parameters, const Hold
         {.begin = end});
   }
   columnar::JsonCursor cursor(text);
-  if (text.starts_with("\xEF\xBB\xBF")) cursor.seek(3);
+  cursor.seek(base::mark_bytes(text));
   JsonToken token;
   Value out;
   if (is_parameters) {

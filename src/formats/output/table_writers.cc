@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/util/utf8.h"
 #include "base/util/warnings.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
@@ -100,7 +101,7 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
   // A load removes the apostrophes, so none may be ambiguous.
   const auto is_formula = for_excel ? tabular::needs_apostrophe : looks_like_formula;
   BufferedSink out(sink);
-  std::string line = for_excel ? "\xEF\xBB\xBF" : "";  // Excel needs it to read UTF-8
+  std::string line(for_excel ? base::kByteOrderMark : "");  // Excel needs it to read UTF-8
   for (const ExportTable::Column& column : columns) {
     if (&column != columns.data()) line += ',';
     const bool is_escaped = for_excel && is_formula(column.name);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/algorithms/known_names.h"
 
-#include <algorithm>
 #include <functional>
 #include <set>
 

@@ -5,7 +5,6 @@
 // is measured: it doubles until a sample of vertices finds nearly all of its exact neighbors. If
 // that would cost about as much as comparing all pairs, all pairs are compared.
 #include <algorithm>
-#include <atomic>
 #include <cmath>
 #include <cstring>
 

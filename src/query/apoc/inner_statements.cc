@@ -104,6 +104,7 @@ Result<BoundStatement> bind_inner(runtime::Context& context, std::string_view te
   if (plan == nullptr) {
     algebra::Statement resolved = compiled.statement;
     optimizer::resolve_guards(resolved.relation, parameters);
+    algebra::mark_uses(resolved, context.request.recording(), true);
     BRAID_ASSIGN(resolved, runtime::make_plan(resolved, context.source, context.request.options,
                                               context.budget));
     if (context.writer) resolved.relation.pop_back();  // see Surroundings::is_in_write

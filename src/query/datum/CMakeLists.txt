@@ -1,2 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(datum DEPS util regex env temporal value budget LIBS PkgConfig::re2 PkgConfig::utf8proc fmt::fmt)
+braid_layer(datum DEPS util regex env temporal value budget LIBS PkgConfig::re2 PkgConfig::utf8proc
+  PkgConfig::icu fmt::fmt)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The modes `stream`, `stats`, `mutate` and `write`, for each shape of result.
-#include <algorithm>
 #include <array>
 
 #include <fmt/format.h>

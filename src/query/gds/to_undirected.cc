@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // gds.graph.relationships.toUndirected, which adds an undirected copy of a projected edge type.
-#include <algorithm>
 #include <cmath>
 
 #include <fmt/format.h>

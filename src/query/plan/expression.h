@@ -20,8 +20,17 @@ using Slots = std::vector<Slot>;
 
 struct ComparisonWatch;
 struct Operator;
+struct UseProbe;
 /// A sequence of operators (relation.h).
 using Relation = std::vector<Operator>;
+
+/// How the footprint of a write records that an expression reads a row (use_marking.h).
+enum class Use : std::uint8_t {
+  none,
+  read,
+  carried,   ///< the value enters arithmetic or a later clause
+  returned,  ///< the value serves only the statement's result
+};
 
 struct Expression {
   enum class Kind : std::uint8_t {
@@ -71,6 +80,7 @@ struct Expression {
     tentative,
     /// True until a tentative condition has had an error; from then on, the operand.
     recheck,
+    probe,  ///< true; it records the operands, as `probe` says
 
     // These search the property `names[0]` of the first operand. Null selects a default option.
     text_match,       ///< element, text, mode, edits; false if either text is null
@@ -105,6 +115,8 @@ struct Expression {
   /// Of an operand of a comparison: the checks of its values (comparison_watch.h), and its side.
   std::shared_ptr<const ComparisonWatch> watch = {};
   std::uint8_t watched_side = 0;
+  Use use = Use::none;
+  std::shared_ptr<const UseProbe> probe = {};
 
   /// Whether a `compare` or `in_list` takes a datetime without a zone as UTC: `value` is then true.
   bool assumes_utc() const { return !value.is_null(); }

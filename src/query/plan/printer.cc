@@ -10,6 +10,7 @@
 #include "base/value/value_text.h"
 #include "query/plan/analysis.h"
 #include "query/plan/names.h"
+#include "query/plan/use_marking.h"
 
 namespace braid::algebra {
 namespace {
@@ -59,6 +60,7 @@ constexpr std::array kExpressionWords = {"literal",
                                          "one_row_per_id",
                                          "tentative",
                                          "recheck",
+                                         "probe",
                                          "search",
                                          "bm25",
                                          "distance",
@@ -98,6 +100,7 @@ class PlanPrinter {
   void add(const Relation& relation, std::vector<PlanStep>& steps) const {
     SlotSet live;
     for (const Operator& op : relation) {
+      if (probe_of(op) != nullptr) continue;
       std::string head = line(op);
       while (head.back() == ' ') head.pop_back();
       PlanStep& step = steps.emplace_back();

@@ -128,6 +128,14 @@ struct EdgePattern {
   std::optional<PathPattern> path = {};
 };
 
+/// What a write relies on in a pattern without keys (use_marking.h).
+enum class Reliance : std::uint8_t {
+  none,  ///< the pattern is not recorded
+  seen_rows,
+  all_rows,  ///< its matches are counted, limited, optional or tested for absence
+  merged,    ///< it is the pattern of a MERGE
+};
+
 /// Extends each row with every match of a pattern. The optimizer replaces it by scans, index
 /// lookups, expansions, filters and joins. A slot that is already defined, here or earlier, must
 /// match its value, and null matches nothing.
@@ -141,6 +149,11 @@ struct Match {
   bool has_distinct_edges = true;
   /// If the plan has a choice, it starts at one of these nodes or edges.
   Slots starts = {};
+  Reliance reliance = Reliance::none;
+  /// Its matches serve only the statement's result.
+  bool is_returned = false;
+  /// The statement deletes the elements in these slots.
+  Slots deleted = {};
 };
 
 /// A Match with labels, edge types or property names that depend on the row. The runtime completes
@@ -370,6 +383,9 @@ struct Create {
   bool rejects_nulls = false;
 };
 
+/// How the new value of a property depends on its old one, for the footprint.
+enum class Assignment : std::uint8_t { unrecorded, blind, relative, computed, tested };
+
 /// Changes nodes and edges. All targets and values see the graph as it was before the operator. Of
 /// several values for one property, that of the last row and item stays. A null target is skipped.
 struct Update {
@@ -393,6 +409,7 @@ struct Update {
     std::vector<std::string> so_far_names = {};
     /// The parts of `value` that come from parameters (given_values.h). Null: none.
     std::shared_ptr<const GivenValue> given = {};
+    Assignment assignment = Assignment::unrecorded;
   };
   std::vector<Item> items;
 };

@@ -13,8 +13,10 @@
 #include <vector>
 
 #include "braid/warning.h"
+#include "query/plan/analysis.h"
 #include "query/runtime/eval/evaluator.h"
 #include "query/runtime/graph/graph_writer.h"
+#include "query/runtime/graph/use_recorder.h"
 #include "query/runtime/side_effects.h"
 
 namespace braid::runtime {
@@ -64,6 +66,13 @@ struct Request {
   std::shared_ptr<std::atomic<bool>> has_unrecorded_read = {};
   /// Null: nothing would publish side effects, so procedures refuse to stage any.
   std::shared_ptr<EffectsHolder> effects = {};
+  /// table::content_hash_salt(), if the statement writes.
+  std::uint64_t hash_salt = 0;
+
+  algebra::Recording recording() const {
+    if (!first_id) return algebra::Recording::none;
+    return id_basis ? algebra::Recording::all : algebra::Recording::findings;
+  }
 };
 
 /// What one operator has returned.
@@ -106,6 +115,9 @@ struct Context {
     graph.context().declared = request.declared.get();
     writer.emplace(graph, *request.first_id);
     if (request.id_basis) writer->derive_ids(*request.id_basis);
+    const bool is_in_transaction =
+        source.image.branch().value >= table::kPrivateFork || !algebra::writes(plan.relation);
+    recorder.emplace(graph, request.hash_salt, request.id_basis && is_in_transaction);
   }
 
   /// For another thread of a statement that only reads; see GraphView::share_numbering().
@@ -139,6 +151,7 @@ struct Context {
   datum::CallContext calls;
   GraphView graph;
   std::optional<GraphWriter> writer;
+  std::optional<UseRecorder> recorder;
   std::shared_ptr<Searcher> searcher;
   /// Those made for a DynamicMatch. They outlive all state that is kept by address.
   std::vector<std::unique_ptr<const algebra::Relation>> dynamic_plans;

@@ -20,10 +20,14 @@ constexpr std::uint64_t kFetchedBytesMax = std::uint64_t{1} << 20U;
 /// A small list of nodes can stand for a very large value, so these are counted as they are read.
 Result<Value> cell_of(const Datum& cell, Context& context) {
   const bool has_element_ids = context.request.has_bolt_results;
-  if (cell.is_element()) return context.graph.element_value(cell.bits(), has_element_ids);
+  const auto whole = [&](Element element) {
+    if (context.recorder) context.recorder->note_all_read(element, algebra::Use::returned);
+    return context.graph.element_value(element, has_element_ids);
+  };
+  if (cell.is_element()) return whole(cell.bits());
   std::uint64_t bytes = 0;
   return datum::to_value(cell, [&](const Datum& element) -> Result<Value> {
-    BRAID_ASSIGN(Value value, context.graph.element_value(element.bits(), has_element_ids));
+    BRAID_ASSIGN(Value value, whole(element.bits()));
     bytes += size_of(value);
     BRAID_TRY(context.budget.admit(bytes));
     return value;
@@ -182,7 +186,8 @@ Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder,
                                                const env::Crew& crew) {
   BRAID_TRY(context_.evaluator.check_comparisons());
   if (context_.writer) BRAID_TRY(context_.writer->check_deleted_nodes());
-  auto staged = stage_changes(context_.graph, std::move(builder), crew);
+  auto staged = stage_changes(context_.graph, context_.recorder ? &*context_.recorder : nullptr,
+                              std::move(builder), crew);
   BRAID_TRY(context_.graph.damage());
   if (staged && context_.writer) staged->merged_patterns = context_.writer->take_patterns();
   return staged;

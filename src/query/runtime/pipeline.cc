@@ -75,7 +75,14 @@ void Pipeline::make_steps() {
       steps_.push_back({make_barrier(context_, op)});
     if (effect != algebra::Effect::none) first_effect_ = std::min(first_effect_, steps_.size());
     steps_.push_back({make_stage(context_, relation_.subspan(at)), &op});
-    if (writes) steps_.push_back({make_barrier(context_, op)});
+    // The probe that follows a MERGE must see all of its rows, also before a LIMIT.
+    const auto is_after_merge = [this](std::size_t position) {
+      return position > 0 && position < relation_.size() &&
+             algebra::is<algebra::Merge>(relation_[position - 1]) &&
+             algebra::probe_of(relation_[position]) != nullptr;
+    };
+    if (writes ? !is_after_merge(at + 1) : is_after_merge(at))
+      steps_.push_back({make_barrier(context_, op)});
   }
 }
 

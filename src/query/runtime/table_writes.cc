@@ -86,6 +86,8 @@ class WriteRun {
   Result<bool> find_rows();
   std::size_t row_count() const { return ids_.size(); }
   Status change_rows();
+  /// Adds its conditions to the footprint, as the pattern of a Match.
+  Status record_reads();
 
  private:
   using Assigned = std::vector<std::pair<std::size_t, Value>>;
@@ -294,10 +296,40 @@ Result<bool> WriteRun::find_rows() {
   return is_search;
 }
 
+Status WriteRun::record_reads() {
+  algebra::Match match = *algebra::as<algebra::Match>(write_.search.relation.front());
+  match.reliance = algebra::Reliance::seen_rows;
+  if (write_.kind == TableWrite::Kind::remove) match.deleted = {0};
+  algebra::SlotSet read;
+  for (const Expression& condition : write_.conditions) algebra::add_slots(condition, read);
+  for (const TableWrite::Field& field : write_.fields) {
+    if (field.part == TableWrite::Field::Part::property && read.contains(field.slot)) {
+      match.conditions.push_back(
+          algebra::property(algebra::slot_value(0), type_.properties[field.property].name));
+    }
+  }
+  UseRecorder& recorder = context_.recorder.emplace(context_.graph, builder_.uses().salt(), false);
+  for (const Expression& probe : algebra::take_probes(match, [](Slot) { return false; }))
+    BRAID_TRY(context_.evaluator.single(probe));
+  return recorder.report(builder_.uses(), builder_.uses());
+}
+
 Status WriteRun::change_rows() {
   if (write_.kind == TableWrite::Kind::remove) return builder_.remove_all(type_.id, ids_);
+  table::RowUse use;
+  for (const TableWrite::Assignment& assignment : write_.assignments) {
+    const algebra::SlotSet read = algebra::slots_of(assignment.value);
+    for (const TableWrite::Field& field : write_.fields) {
+      if (field.part != TableWrite::Field::Part::property || !read.contains(field.slot)) continue;
+      use.add_cell(
+          table::property_cell(type_.properties[field.property].name),
+          table::RowUse::kUsed | (field.property == assignment.property ? table::RowUse::kRelative
+                                                                        : table::RowUse::kRead));
+    }
+  }
   for (std::size_t i = 0; i < ids_.size(); ++i) {
     BRAID_TRY(context_.budget.step());
+    if (!use.cells.empty()) builder_.uses().add(type_.id, ids_[i], use);
     BRAID_TRY(builder_.update(type_.id, ids_[i], assigned_[i]));
   }
   return Unit{};
@@ -325,6 +357,8 @@ Result<Counters> apply_writes(const std::shared_ptr<const algebra::TableWrites>&
       BRAID_TRY(run.insert(inputs.fresh_ids[write.ordinal]));
       continue;
     }
+    if (image.has_branches() || write.kind == TableWrite::Kind::remove)
+      BRAID_TRY(run.record_reads());
     BRAID_ASSIGN(const bool is_search, run.find_rows());
     BRAID_TRY(context.graph.damage());
     if (is_search && run.row_count() > kPredicateRowsMax) {

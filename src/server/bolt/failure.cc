@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/bolt/failure.h"
 
-#include <span>
 #include <utility>
 
 #include <fmt/format.h>

@@ -199,6 +199,7 @@ Reply Session::perform(Message& message, Inbox& inbox) {
 Reply Session::hello(const Value::Object& extra) {
   const ProtocolVersion version = dialect_.version;
   filter_ = filter_.with(extra);
+  purpose_ = json::text_in(json::member<Value::Object>(extra, "routing"), "purpose");
   state_ = State::kLogon;
   if (version < kLogonVersion) BRAID_TRY(log_on(extra));
   Value::Object hints;
@@ -251,7 +252,7 @@ Status Session::check_large_message() const {
 }
 
 Status Session::open_transaction(const Value::Object& extra) {
-  BRAID_ASSIGN(Settings settings, Settings::parse(extra, filter_));
+  BRAID_ASSIGN(Settings settings, Settings::parse(extra, filter_, purpose_));
   transaction_.emplace(service_, head_, channel_, dialect_, std::move(settings));
   return Unit{};
 }

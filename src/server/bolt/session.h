@@ -64,6 +64,8 @@ class Session {
   identity::Identity who_;
   bool has_bearer_token_ = false;
   WarningFilter filter_;
+  /// The parameter `purpose` of the driver's URI.
+  std::string purpose_;
   std::optional<Transaction> transaction_;
   std::optional<Error> abort_cause_;
 };

@@ -121,7 +121,8 @@ Result<Database> Database::parse(const std::string& name) {
       .with("remedy", "use GRAPH, GRAPH/BRANCH, GRAPH@COMMIT or GRAPH@TIME");
 }
 
-Result<Settings> Settings::parse(const Value::Object& extra, const WarningFilter& filter) {
+Result<Settings> Settings::parse(const Value::Object& extra, const WarningFilter& filter,
+                                 const std::string& purpose) {
   for (const char* const name : {"db", "mode", "imp_user"})
     BRAID_TRY(check_type<std::string>(extra, name));
   BRAID_TRY(check_type<Value::List>(extra, "bookmarks"));
@@ -147,6 +148,10 @@ Result<Settings> Settings::parse(const Value::Object& extra, const WarningFilter
     BRAID_ASSIGN(WriteOptions write, parse_metadata(metadata));
     settings.write = {std::move(write)};
     settings.metadata_names = refuse_misspelt_names(metadata);
+  }
+  if (!purpose.empty() && settings.write.purpose.empty()) {
+    BRAID_ASSIGN(WriteOptions given, server::parse_write_headers({{"braid-purpose", purpose}}));
+    settings.write.purpose = std::move(given.purpose);
   }
   settings.write.branch = settings.database.at.branch;
   settings.write.language = Language::kCypher;

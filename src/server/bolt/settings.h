@@ -42,8 +42,9 @@ struct WarningFilter {
 };
 
 struct Settings {
-  /// `filter` is the setting of the connection.
-  static Result<Settings> parse(const Value::Object& extra, const WarningFilter& filter);
+  /// `filter` and `purpose` are the settings of the connection.
+  static Result<Settings> parse(const Value::Object& extra, const WarningFilter& filter,
+                                const std::string& purpose = {});
   /// Fails unless a statement may write.
   Status check_writable() const;
 

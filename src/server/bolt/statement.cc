@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/utf8.h"
+
 namespace braid::bolt {
 
 Result<Statement> Statement::inspect(std::string_view sent) {
@@ -21,9 +23,8 @@ Error Statement::placed(const Error& error) const {
   SourceSpan span = *error.span();
   if (span.byte < prefix_bytes) return error.at({});
   span.line -= added_lines();
-  const auto begins_character = [](char byte) { return (byte & 0xC0) != 0x80; };
   span.byte = static_cast<std::uint64_t>(
-      std::ranges::count_if(sent().substr(0, span.byte - prefix_bytes), begins_character));
+      std::ranges::count_if(sent().substr(0, span.byte - prefix_bytes), base::starts_character));
   return error.at(span);
 }
 

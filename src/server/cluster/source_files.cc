@@ -80,7 +80,7 @@ Result<SourceFile> SourceFiles::read(const std::string& path) {
     return Error(ErrorCode::parse_error,
                  fmt::format("{} is not valid UTF-8 at byte {}; save it as UTF-8", path, end));
   }
-  if (file.text.starts_with("\xEF\xBB\xBF")) file.text.erase(0, 3);
+  file.text.erase(0, base::mark_bytes(file.text));
   return file;
 }
 

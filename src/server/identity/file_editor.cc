@@ -8,6 +8,7 @@
 #include "base/env/permissions.h"
 #include "base/util/ascii.h"
 #include "base/util/coding.h"
+#include "base/util/utf8.h"
 #include "formats/json/json.h"
 #include "server/identity/text.h"
 
@@ -25,7 +26,7 @@ std::string with_item(std::string text, std::string_view section, std::string_vi
   const std::string_view line_end = line_end_of(text);
   const std::string title = fmt::format("{}:", section);
   std::size_t start = fmt::format("\n{}", text).find(fmt::format("\n{}", title));
-  if (text.starts_with(fmt::format("\xEF\xBB\xBF{}", title))) start = 0;
+  if (base::without_mark(text).starts_with(title)) start = 0;
   if (start == std::string::npos) {
     start = text.size();
     text.append(title).append(line_end);

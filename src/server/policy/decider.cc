@@ -88,7 +88,9 @@ Decider::Decider(const PolicyFile& file)
     rules_by_principal_[principal_of(file.rules[i].actors)].push_back(i);
 }
 
-Status Decider::prepare() const { return whole_.prepare(file_.cedar); }
+Status Decider::prepare() const {
+  return file_.cedar.empty() ? Unit{} : whole_.prepare(file_.cedar);
+}
 
 std::vector<std::string> Decider::principals_of(const Identity& who) const {
   std::vector<std::string> principals{"Tenant::" + who.tenant,

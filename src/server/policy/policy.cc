@@ -14,6 +14,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/util/similar_name.h"
+#include "base/util/utf8.h"
 #include "braid/schemaless.h"
 #include "engine/core/row_security/rule_fit.h"
 #include "server/policy/binding.h"
@@ -186,7 +187,7 @@ Result<PolicyFile> read_cedar_file(std::string_view text, const std::string& fil
                                    std::string_view tenant) {
   PolicyFile content;
   content.tenant = tenant;
-  content.cedar = text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0);
+  content.cedar = base::without_mark(text);
   const Status valid = validate_cedar(content.cedar, cedar_schema());
   if (!valid) return valid.error().with("file", file);
   BRAID_TRY(mention_cedar_names(content, [&](const std::string& line) {
@@ -245,7 +246,6 @@ Result<std::shared_ptr<const Policy>> Policy::parse(std::string_view text, const
       std::move(content), base::hex_of(base::sha256({text})), std::make_shared<Validity>());
   // Without a schema, this checks only the conditions themselves.
   BRAID_TRY(parsed->check_schema({}, kSchemaless));
-  // Also without Cedar text, so that a running server can take an edit that adds some.
   if (const Status loaded = parsed->prepare(); !loaded) return loaded.error().with("file", file);
   return std::shared_ptr<const Policy>(parsed);
 }

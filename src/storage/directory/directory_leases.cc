@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/directory/directory_leases.h"
 
-#include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <utility>
 
@@ -12,115 +12,83 @@
 namespace braid::backend {
 namespace {
 
-// Byte 0 is locked only as a part of the whole file.
+// The lease of position 0 is on this byte.
 constexpr std::uint64_t kFirstLeaseByte = 1;
-// oldest() locks the whole file for an instant; that must not fail a reader that does not wait.
-constexpr std::uint32_t kLeaseWaitMsMin = 1'000;
 
 class DirectoryLeases final : public ReaderLeases {
  public:
-  /// Without `bytes`, every reader holds position 0.
-  DirectoryLeases(env::Env& env, const std::string& path, std::uint32_t wait_ms,
-                  std::unique_ptr<env::RangeLocks> bytes)
-      : env_(env),
-        directory_(env, path),
-        wait_ms_(std::max(wait_ms, kLeaseWaitMsMin)),
-        bytes_(std::move(bytes)) {}
+  explicit DirectoryLeases(std::unique_ptr<env::RangeLocks> bytes) : bytes_(std::move(bytes)) {}
 
   Status hold(Position position) override {
-    Status held = try_for(env_.clock, wait_ms_, [&] { return try_hold(position); });
-    if (held || held.error().code() != ErrorCode::locked) return held;
-    return Error(ErrorCode::locked,
-                 "the graph at " + directory_.path() + " is being cleaned up; wait for it to end")
-        .with("path", directory_.path())
-        .with("holder", "a cleanup");
+    const env::Lock lock(mutex_);
+    const std::uint64_t byte = kFirstLeaseByte + position.value;
+    if (held_ == byte) return Unit{};
+    BRAID_TRY(bytes_->lock_byte(byte));
+    if (held_) bytes_->unlock_byte(*held_);
+    held_ = byte;
+    return Unit{};
   }
 
   void release() override {
     const env::Lock lock(mutex_);
-    simulated_.reset();
-    if (whole_ != nullptr) whole_->unlock_file();
     if (held_) bytes_->unlock_byte(*held_);
     held_.reset();
   }
 
   Result<std::optional<Position>> oldest() override {
     const env::Lock lock(mutex_);
-    const std::string path = directory_.format_path();
-    std::optional<Position> leased;
-    if (bytes_ != nullptr) {
-      BRAID_ASSIGN(const auto first, bytes_->first_locked(kFirstLeaseByte));
-      if (first) leased = Position{*first - kFirstLeaseByte};
-    }
-    const auto alone = env_.files.try_share(path, env::Sharing::kExclusive);
-    if (alone) return leased;
-    if (alone.error().code() != ErrorCode::locked) return alone.error();
-    if (bytes_ != nullptr) {
-      // On NFS a lock of the whole file is a byte-range lock, which `leased` already includes.
-      BRAID_ASSIGN(const auto probe, env_.files.try_share(path, env::Sharing::kShared));
-      BRAID_ASSIGN(const auto seen, bytes_->first_locked(0, kFirstLeaseByte));
-      if (seen) return leased;
-    }
-    return std::optional(Position{});
+    BRAID_ASSIGN(const auto first, bytes_->first_locked(kFirstLeaseByte));
+    return first ? std::optional(Position{*first - kFirstLeaseByte}) : std::nullopt;
   }
 
  private:
-  Status try_hold(Position position) {
-    const env::Lock lock(mutex_);
-    if (bytes_ == nullptr) {
-      if (simulated_ != nullptr) return Unit{};
-      BRAID_ASSIGN(simulated_,
-                   env_.files.try_share(directory_.format_path(), env::Sharing::kShared));
-      return Unit{};
-    }
-    const std::uint64_t byte = kFirstLeaseByte + position.value;
-    if (held_ == byte) return Unit{};
-    // The format matters only when there are new records that a cleanup could have written.
-    if (!has_leases_format_ && position != format_read_at_) {
-      const auto stamp = directory_.read_format();
-      has_leases_format_ = stamp && stamp->format >= kLeasesFormat;
-      format_read_at_ = position;
-    }
-    if (!has_leases_format_) {
-      if (whole_ == nullptr) {
-        BRAID_ASSIGN(whole_, env::open_range_locks(env_.files, directory_.format_path()));
-      }
-      BRAID_TRY(whole_->lock_file(env::Sharing::kShared));
-    }
-    BRAID_TRY(bytes_->lock_byte(byte));
-    if (held_) bytes_->unlock_byte(*held_);
-    held_ = byte;
-    if (has_leases_format_) whole_.reset();
-    return Unit{};
-  }
-
-  env::Env& env_;
-  const GraphDirectory directory_;
-  const std::uint32_t wait_ms_;
   env::Mutex mutex_;
   const std::unique_ptr<env::RangeLocks> bytes_;
-  std::unique_ptr<env::RangeLocks> whole_ BRAID_GUARDED_BY(mutex_);
-  std::unique_ptr<env::FileLock> simulated_ BRAID_GUARDED_BY(mutex_);
   std::optional<std::uint64_t> held_ BRAID_GUARDED_BY(mutex_);
-  std::optional<Position> format_read_at_ BRAID_GUARDED_BY(mutex_);
-  bool has_leases_format_ BRAID_GUARDED_BY(mutex_) = false;
+};
+
+/// A simulated file system locks only whole files, so each of its readers holds position 0.
+class WholeFileLeases final : public ReaderLeases {
+ public:
+  WholeFileLeases(env::Env& env, std::string path) : env_(env), path_(std::move(path)) {}
+
+  Status hold(Position /*position*/) override {
+    constexpr std::uint32_t kWaitMs = 1'000;  // oldest() locks the file for an instant
+    return try_for(env_.clock, kWaitMs, [&]() -> Status {
+      const env::Lock lock(mutex_);
+      if (held_ != nullptr) return Unit{};
+      BRAID_ASSIGN(held_, env_.files.try_share(path_, env::Sharing::kShared));
+      return Unit{};
+    });
+  }
+
+  void release() override {
+    const env::Lock lock(mutex_);
+    held_.reset();
+  }
+
+  Result<std::optional<Position>> oldest() override {
+    const auto alone = env_.files.try_share(path_, env::Sharing::kExclusive);
+    if (!alone && alone.error().code() != ErrorCode::locked) return alone.error();
+    return alone ? std::nullopt : std::optional(Position{});
+  }
+
+ private:
+  env::Env& env_;
+  const std::string path_;
+  env::Mutex mutex_;
+  std::unique_ptr<env::FileLock> held_ BRAID_GUARDED_BY(mutex_);
 };
 
 }  // namespace
 
-Result<std::unique_ptr<ReaderLeases>> open_directory_leases(env::Env& env, const std::string& path,
-                                                            std::uint32_t wait_ms) {
-  BRAID_ASSIGN(auto bytes,
-               env::open_range_locks(env.files, GraphDirectory(env, path).format_path()));
-  return std::unique_ptr<ReaderLeases>(
-      std::make_unique<DirectoryLeases>(env, path, wait_ms, std::move(bytes)));
-}
-
-bool has_leased_reader(env::Env& env, const std::string& path) {
-  const auto bytes = env::open_range_locks(env.files, GraphDirectory(env, path).format_path());
-  if (!bytes || *bytes == nullptr) return false;
-  const auto first = (*bytes)->first_locked(kFirstLeaseByte);
-  return first && first->has_value();
+Result<std::unique_ptr<ReaderLeases>> open_directory_leases(env::Env& env,
+                                                            const std::string& path) {
+  const std::string file = GraphDirectory(env, path).format_path();
+  BRAID_ASSIGN(auto bytes, env::open_range_locks(env.files, file));
+  if (bytes == nullptr)
+    return std::unique_ptr<ReaderLeases>(std::make_unique<WholeFileLeases>(env, file));
+  return std::unique_ptr<ReaderLeases>(std::make_unique<DirectoryLeases>(std::move(bytes)));
 }
 
 }  // namespace braid::backend

@@ -13,7 +13,6 @@
 
 #include "base/value/document.h"
 #include "storage/index/key_group.h"
-#include "storage/index/row_shapes.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/fragment_members.h"
 #include "storage/table/sort_key.h"
@@ -189,7 +188,6 @@ Result<KeyGroups> collect_keys(const FragmentIndex& target, const KeyRange& rang
 }  // namespace
 
 Result<IndexFile> build_index(const FragmentIndex& target, const KeyRange& range) {
-  if (&target.definition == &shape_index()) return build_shape_index(target);
   IndexFileWriter writer(target.identity(), target.form());
   if (target.type.is_schemaless && range == KeyRange()) {
     BRAID_TRY(SchemalessKeys(target.rows).write(writer));

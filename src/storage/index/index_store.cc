@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "base/env/read_together.h"
-#include "storage/index/row_shapes.h"
+#include "storage/index/shape_file.h"
 
 namespace braid::index {
 namespace {
@@ -16,6 +16,11 @@ constexpr int kPartialBuildsMax = 4;
 constexpr std::size_t kVersionsOfTableMax = 16;
 // Queries may name any number of labels.
 constexpr std::size_t kTableFilesMax = 4096;
+
+Result<IndexFile> build_any_index(const FragmentIndex& target, const KeyRange& range = {}) {
+  return &target.definition == &shape_index() ? build_shape_index(target)
+                                              : build_index(target, range);
+}
 
 }  // namespace
 
@@ -102,7 +107,7 @@ Result<IndexFile> IndexStore::file(const FragmentIndex& target, const KeyRange& 
   if (mapped) return keep(target.pin, index, {*mapped});
   if (!env::calls_for_rebuild(mapped.error())) return mapped.error();
   if (slot.partial_builds >= kPartialBuildsMax || is_writable()) return repair(target);  // I7
-  BRAID_ASSIGN(const IndexFile partial, build_index(target, range));
+  BRAID_ASSIGN(const IndexFile partial, build_any_index(target, range));
   return keep(target.pin, index, {partial, range, slot.partial_builds + 1, true});
 }
 
@@ -116,7 +121,7 @@ Result<IndexFile> IndexStore::repair(const FragmentIndex& target) {
   if (const auto sound = map_if_sound()) return keep(target.pin, index, {sound});
   Slot slot = slot_of(target.pin, index);
   if (!slot.is_in_memory || slot.range != KeyRange()) {
-    BRAID_ASSIGN(slot.file, build_index(target));
+    BRAID_ASSIGN(slot.file, build_any_index(target));
   }
   if (is_writable_ && directory_->write(target.pin, index, slot.file->bytes())) {
     if (const auto saved = map_if_sound()) return keep(target.pin, index, {saved});
@@ -125,7 +130,7 @@ Result<IndexFile> IndexStore::repair(const FragmentIndex& target) {
 }
 
 Status IndexStore::create(const FragmentIndex& target) {
-  BRAID_ASSIGN(const IndexFile built, build_index(target));
+  BRAID_ASSIGN(const IndexFile built, build_any_index(target));
   BRAID_TRY(directory_->write(target.pin, target.definition.id, built.bytes()));
   if (&target.definition == &shape_index() || !has_shape_file(target.pin, target.type))
     return Unit{};

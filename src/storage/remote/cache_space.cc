@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/remote/cache_space.h"
 
-#include <tuple>
 #include <utility>
 #include <vector>
 

@@ -76,18 +76,17 @@ Value with_parsed_times(const Value& value, columnar::ScalarKind kind) {
   return value;
 }
 
-bool is_default_in_range(const Range& range, const Value& value) {
-  if (const auto* const number = value.as<std::int32_t>())
-    return range.admits(std::int64_t{*number});
-  if (const auto* const number = value.as<std::int64_t>()) return range.admits(*number);
-  if (const auto* const number = value.as<std::uint32_t>())
-    return range.admits(std::uint64_t{*number});
-  if (const auto* const number = value.as<std::uint64_t>()) return range.admits(*number);
-  if (const auto* const number = value.as<float>()) return range.admits(double{*number});
-  return range.admits(*value.as<double>());
-}
-
 }  // namespace
+
+bool in_range(const Range& range, const Value& value) {
+  if (const auto* i32 = value.as<std::int32_t>()) return range.admits(std::int64_t{*i32});
+  if (const auto* i64 = value.as<std::int64_t>()) return range.admits(*i64);
+  if (const auto* u32 = value.as<std::uint32_t>()) return range.admits(std::uint64_t{*u32});
+  if (const auto* u64 = value.as<std::uint64_t>()) return range.admits(*u64);
+  if (const auto* f32 = value.as<float>()) return range.admits(double{*f32});
+  if (const auto* f64 = value.as<double>()) return range.admits(*f64);
+  return false;
+}
 
 Result<Annotation> parse_default(TokenReader& tokens) {
   Annotation annotation;
@@ -115,7 +114,7 @@ Status set_default(RecordType& type, std::size_t position, const Annotation& ann
   if (!stored || !columnar::check_value(property.type, *stored))
     return refusal("needs a default of the type " + to_string(property.type));
   const Range* const range = type.range_of(position);
-  if (range != nullptr && !is_default_in_range(*range, *stored))
+  if (range != nullptr && !in_range(*range, *stored))
     return refusal("needs a default within its @range");
   constexpr std::uint64_t kUsBetweenPolls = 2'000;
   const auto poll = [&patterns] { return patterns.spend(kUsBetweenPolls); };

@@ -17,6 +17,9 @@ class TokenReader;
 
 inline bool is_default(const Annotation& annotation) { return annotation.name.text == "="; }
 
+/// False for a value that is no number.
+bool in_range(const Range& range, const Value& value);
+
 /// Reads `=` and a value. Errors: parse_error.
 Result<Annotation> parse_default(TokenReader& tokens);
 /// Gives a property its default. Requires: the type has its constraints. Errors: type_error,

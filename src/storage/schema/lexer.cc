@@ -7,18 +7,15 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/util/escapes.h"
 #include "base/util/line_ends.h"
+#include "base/util/source_span.h"
 #include "base/util/utf8.h"
 
 namespace braid::schema {
 namespace {
 
 bool is_enum_character(char c) { return base::is_word_byte(c) || c == '-'; }
-
-bool is_high_surrogate(std::uint32_t unit) { return unit >= 0xD800 && unit <= 0xDBFF; }
-bool is_low_surrogate(std::uint32_t unit) { return unit >= 0xDC00 && unit <= 0xDFFF; }
-
-constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
 bool has_cr_between_tokens(std::string_view text) {
   if (text.find('\r') == std::string_view::npos) return false;
@@ -54,29 +51,16 @@ Status check_source(std::string_view source) {
                  fmt::format("the schema text has {} bytes; at most {} are read", source.size(),
                              kSourceBytesMax));
   }
-  SourceSpan here;
-  if (source.starts_with(kByteOrderMark)) here.byte = kByteOrderMark.size();
-  while (here.byte < source.size()) {
-    const std::size_t length = base::decode_utf8(source.substr(here.byte)).size;
-    if (length == 0) {
-      here.length = 1;
-      return Error(ErrorCode::parse_error, "this byte is not UTF-8; save the schema text as UTF-8")
-          .at(here);
-    }
-    if (base::ends_line(source, here.byte)) {
-      ++here.line;
-      here.column = 1;
-    } else {
-      ++here.column;
-    }
-    here.byte += length;
-  }
-  return Unit{};
+  const std::size_t end = base::utf8_end(source);
+  if (end == source.size()) return Unit{};
+  const std::size_t mark = base::mark_bytes(source);
+  return Error(ErrorCode::parse_error, "this byte is not UTF-8; save the schema text as UTF-8")
+      .at(base::place_after(source, end - mark, {.byte = mark, .length = 1}));
 }
 
 Lexer::Lexer(std::string_view source)
     : source_(source), has_cr_line_ends_(has_cr_between_tokens(source)) {
-  if (source_.starts_with(kByteOrderMark)) cursor_.byte = kByteOrderMark.size();
+  cursor_.byte = base::mark_bytes(source_);
 }
 
 Result<const Token*> Lexer::peek() {
@@ -117,19 +101,9 @@ char Lexer::at(std::size_t ahead) const {
   return index < source_.size() ? source_[index] : '\0';
 }
 
-void Lexer::advance() {
-  if (base::ends_line(source_, cursor_.byte)) {
-    ++cursor_.line;
-    cursor_.column = 1;
-  } else {
-    ++cursor_.column;
-  }
-  cursor_.byte += base::decode_utf8(source_.substr(cursor_.byte)).size;
-}
+void Lexer::advance() { advance_by(base::decode_utf8(source_.substr(cursor_.byte)).size); }
 
-void Lexer::advance_by(std::size_t ascii_characters) {
-  for (std::size_t i = 0; i < ascii_characters; ++i) advance();
-}
+void Lexer::advance_by(std::size_t bytes) { cursor_ = base::place_after(source_, bytes, cursor_); }
 
 SourceSpan Lexer::span_from(const Cursor& start) const {
   return SourceSpan{start.line, start.column, start.byte, cursor_.byte - start.byte};
@@ -226,49 +200,16 @@ Result<Token> Lexer::cut_string() {
 }
 
 Status Lexer::cut_escape(std::string& out) {
-  const Cursor escape = cursor_;
-  advance();
-  if (at_end()) return error_from(escape, "expected a character after \\");
-  const char c = at(0);
-  constexpr std::string_view kNames = "\"\\/nrtbf";
-  constexpr std::string_view kValues = "\"\\/\n\r\t\b\f";
-  if (const std::size_t index = kNames.find(c); index != std::string_view::npos) {
+  const Cursor start = cursor_;
+  const base::CodePoint escape = base::decode_escape(source_.substr(cursor_.byte));
+  if (escape.size == 0) {
     advance();
-    out.push_back(kValues[index]);
-    return Unit{};
+    return error_from(
+        start, R"(not an escape; use \" \\ \/ \n \r \t \b \f or \uXXXX, with surrogates in pairs)");
   }
-  advance();
-  if (c != 'u') {
-    return error_from(escape, "unknown escape; use \\\" \\\\ \\/ \\n \\r \\t \\b \\f or \\uXXXX");
-  }
-  BRAID_ASSIGN(std::uint32_t unit, cut_four_hex_digits(escape));
-  if (is_low_surrogate(unit)) {
-    return error_from(escape, "a low surrogate without the high one before it");
-  }
-  if (is_high_surrogate(unit)) {
-    if (at(0) != '\\' || at(1) != 'u') {
-      return error_from(escape, "a high surrogate; expected \\uDC00 to \\uDFFF after it");
-    }
-    advance_by(2);
-    BRAID_ASSIGN(const std::uint32_t low, cut_four_hex_digits(escape));
-    if (!is_low_surrogate(low)) {
-      return error_from(escape, "a high surrogate; expected \\uDC00 to \\uDFFF after it");
-    }
-    unit = 0x10000 + ((unit - 0xD800) << 10) + (low - 0xDC00);
-  }
-  base::append_utf8(out, unit);
+  advance_by(escape.size);
+  base::append_utf8(out, escape.value);
   return Unit{};
-}
-
-Result<std::uint32_t> Lexer::cut_four_hex_digits(const Cursor& escape) {
-  std::uint32_t unit = 0;
-  for (int i = 0; i < 4; ++i) {
-    const int digit = base::hex_digit(at(0));
-    if (digit < 0) return error_from(escape, "expected four hexadecimal digits after \\u");
-    unit = unit * 16 + static_cast<std::uint32_t>(digit);
-    advance();
-  }
-  return unit;
 }
 
 Result<Token> Lexer::cut_symbol() {

@@ -51,17 +51,13 @@ class Lexer {
   Result<Token> next_enum_value();
 
  private:
-  struct Cursor {
-    std::size_t byte = 0;
-    std::uint32_t line = 1;
-    std::uint32_t column = 1;
-  };
+  using Cursor = SourceSpan;
 
   char at(std::size_t ahead) const;
   bool at_end() const { return cursor_.byte >= source_.size(); }
   /// Moves over one code point.
   void advance();
-  void advance_by(std::size_t ascii_characters);
+  void advance_by(std::size_t bytes);
   SourceSpan span_from(const Cursor& start) const;
   /// A parse_error over the text from `start` to here.
   Error error_from(const Cursor& start, std::string message) const;
@@ -72,7 +68,6 @@ class Lexer {
   Result<Token> cut_string();
   Result<Token> cut_symbol();
   Status cut_escape(std::string& out);
-  Result<std::uint32_t> cut_four_hex_digits(const Cursor& escape);
 
   std::string_view source_;
   /// The text has a CR between its tokens. A CR or CRLF in a string is then a line end of the file

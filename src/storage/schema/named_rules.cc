@@ -184,6 +184,7 @@ void attach_to_table(const NamedPointer& declaration, RecordType& type) {
   type.named.push_back(declaration);
   if (declaration->constrains_values()) type.has_named_value_constraints = true;
   if (declaration->is_greatest_rule()) type.has_greatest_rule = true;
+  if (declaration->kind == NamedKind::merge) type.has_merge_rule = true;
   if (declaration->computes_vectors()) attach_embed(declaration, static_cast<NodeType&>(type));
   if (type.is_schemaless) {
     if (declaration->restricts_rows()) attach_to_label(declaration, type);
@@ -212,6 +213,9 @@ void detach_from_table(const NamedPointer& gone, RecordType& type) {
       std::ranges::any_of(type.named, &NamedDeclaration::constrains_values);
   if (gone->is_greatest_rule())
     type.has_greatest_rule = std::ranges::any_of(type.named, &NamedDeclaration::is_greatest_rule);
+  if (gone->kind == NamedKind::merge)
+    type.has_merge_rule =
+        std::ranges::count(type.named, NamedKind::merge, &NamedDeclaration::kind) > 0;
   const auto has_same_tuple = [&](const NamedPointer& other) {
     return gone->is_unique() && other->is_unique() && other->labels == gone->labels &&
            std::ranges::is_permutation(other->properties, gone->properties);

@@ -171,6 +171,7 @@ struct RecordType {
   bool has_named_value_constraints = false;
   /// Whether one of `named` is a merge rule GREATEST.
   bool has_greatest_rule = false;
+  bool has_merge_rule = false;
 
   /// The index into `properties`, or nothing.
   std::optional<std::size_t> property_index(std::string_view property_name) const;

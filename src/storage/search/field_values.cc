@@ -19,14 +19,6 @@ using Floats = std::span<const float>;
 
 constexpr double kNoNumber = std::numeric_limits<double>::infinity();
 
-const Value* field_value(const table::RowImage& row, const Field& field) {
-  if (!field.member) return &row.values[field.property];
-  const Value* const value =
-      columnar::find_member(table::schemaless_properties(row), *field.member);
-  if (value == nullptr) return nullptr;
-  return field.labels.empty() || table::has_label_or_type(row, field.labels) ? value : nullptr;
-}
-
 double coordinate_of(const Value& value) {
   if (const auto* real = value.as<double>()) return *real;
   if (const auto* single = value.as<float>()) return double{*single};
@@ -69,6 +61,14 @@ void append_numbers(const columnar::arrow::Array& numbers, columnar::arrow::List
 }
 
 }  // namespace
+
+const Value* field_value(const table::RowImage& row, const Field& field) {
+  if (!field.member) return &row.values[field.property];
+  const Value* const value =
+      columnar::find_member(table::schemaless_properties(row), *field.member);
+  if (value == nullptr) return nullptr;
+  return field.labels.empty() || table::has_label_or_type(row, field.labels) ? value : nullptr;
+}
 
 float narrowed(double number) {
   return std::abs(number) <= double{std::numeric_limits<float>::max()}

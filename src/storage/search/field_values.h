@@ -20,6 +20,8 @@ bool prepare_vector(Metric metric, std::span<float> vector);
 /// Infinity beyond the range of F32.
 float narrowed(double number);
 
+/// Null if the row lacks the field's labels or its property.
+const Value* field_value(const table::RowImage& row, const Field& field);
 void read_texts(const table::RowImage& row, const Field& field, Texts& out);
 /// Empty for null, and unless the field accepts it. It points into the row or into `buffer`.
 std::span<const float> read_vector(const table::RowImage& row, const Field& field,

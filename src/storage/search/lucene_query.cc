@@ -203,8 +203,7 @@ class LuceneParser {
     out.kind = Form::fuzzy;
     double edits = number.value_or(kFuzzyEditsMax);
     if (edits > 0 && edits < 1) {  // a similarity
-      const auto length =
-          std::ranges::count_if(out.text, [](char c) { return (c & 0xC0) != 0x80; });
+      const auto length = std::ranges::count_if(out.text, base::starts_character);
       edits = (1 - edits) * static_cast<double>(length);
     }
     out.distance = static_cast<std::uint32_t>(std::min(edits, kFuzzyEditsMax));

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/search/source_text.h"
 
-#include <algorithm>
-
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/value/document.h"
@@ -13,18 +11,8 @@
 namespace braid::search {
 namespace {
 
-/// Null if the row lacks the field's labels or its property.
-const Value* value_in(const table::RowImage& row, const Field& field) {
-  if (!field.member) return &row.values[field.property];
-  const Value* const value =
-      columnar::find_member(table::schemaless_properties(row), *field.member);
-  return value != nullptr && (field.labels.empty() || table::has_label_or_type(row, field.labels))
-             ? value
-             : nullptr;
-}
-
 std::string_view text_in(const table::RowImage& row, const Field& text) {
-  const Value* const value = value_in(row, text);
+  const Value* const value = field_value(row, text);
   const std::string* const found = value == nullptr ? nullptr : table::embeddable_text(*value);
   return found == nullptr ? std::string_view() : *found;
 }
@@ -67,7 +55,7 @@ bool lacks_vector(const table::RowImage& row, const Field& vector, const Field& 
   if (text_in(row, text).empty() ||
       (!vector.labels.empty() && !table::has_label_or_type(row, vector.labels)))
     return false;
-  const Value* const value = value_in(row, vector);
+  const Value* const value = field_value(row, vector);
   if (value == nullptr) return true;
   const auto* const list = value->as<Value::List>();
   return list != nullptr ? list->size() != vector.dimensions : !value->is<Value::Vector>();

@@ -201,11 +201,10 @@ class alignas(kCacheLineBytes) Part {
     const WriteMode mode = options_->mode_of(write.ordinal);
     BRAID_ASSIGN(const StoredRow stored, stored_->image().read(table, *pointer));
     if (mode == WriteMode::append) return exists_already(write, change.row.id, &stored.row);
-    RowNote note;
-    if (stored_->image().notes_assignments(*write.type))
-      note = note_of_load(write, mode, stored.row, change.row);
+    RowNote note = note_of_load(write, mode, stored.row, change.row);
     BRAID_ASSIGN(const bool changes, lay_over(write, mode, stored, change));
-    if (!note.assigned.empty()) marker_.add_row(*write.type, std::move(note), change.row, changes);
+    if (changes) note.add_changes(*write.type, stored.row, change.row);
+    marker_.add_row(*write.type, std::move(note), change.row, stored.stamp);
     BRAID_TRY(validate_row({*write.type, change, write.ordinal}, stored_->poll()));
     if (changes) {
       count(write, &stored.row, change);
@@ -318,12 +317,17 @@ std::vector<std::string> overwrite_labels_of(const RowImage& row) {
   return names;
 }
 
-/// Selects the stored rows that an overwrite replaces.
+/// Selects the stored rows that an overwrite replaces, and records that it relies on them.
 std::function<bool(const RowImage&)> overwritten_rows(const RowSource& rows,
                                                       const BuildOptions& options,
-                                                      const schema::RecordType& type) {
-  if (!type.is_schemaless) return [](const RowImage&) { return true; };
+                                                      schema::TypeRef table,
+                                                      FootprintBuilder& uses) {
+  const schema::RecordType& type = *table.record;
   OverwrittenLabels loaded;
+  if (!type.is_schemaless) {
+    loaded.add_reads(table, uses);
+    return [](const RowImage&) { return true; };
+  }
   for (const EmptiedType& emptied : options.emptied) {
     if (emptied.type->id == type.id) loaded.add(emptied);
   }
@@ -333,6 +337,7 @@ std::function<bool(const RowImage&)> overwritten_rows(const RowSource& rows,
     rows.read(i, write);
     loaded.add(write);
   }
+  loaded.add_reads(table, uses);
   return [labels = std::move(loaded)](const RowImage& row) { return labels.matches(row); };
 }
 
@@ -349,9 +354,11 @@ Status remove_overwritten(const RowSource& rows, const BuildOptions& options, co
   }
   for (const TableId id : ids) {
     const schema::RecordType& type = *type_of(schema, id);
-    BuiltTable& table = tables.try_emplace(id, type, schema.edge_type(id) != nullptr).first->second;
+    const bool is_edge = schema.edge_type(id) != nullptr;
+    BuiltTable& table = tables.try_emplace(id, type, is_edge).first->second;
     out.footprint.tables.push_back(id);
-    BRAID_TRY(table.remove_others(image, hash, out.counts, overwritten_rows(rows, options, type)));
+    BRAID_TRY(table.remove_others(image, hash, out.counts,
+                                  overwritten_rows(rows, options, {&type, is_edge}, out.uses)));
   }
   return Unit{};
 }
@@ -404,6 +411,11 @@ bool OverwrittenLabels::matches(const RowImage& stored) const {
                              [&](const std::string& name) { return names_.contains(name); });
 }
 
+void OverwrittenLabels::add_reads(schema::TypeRef type, FootprintBuilder& uses) const {
+  if (!type->is_schemaless) uses.add_whole(type->name, type.is_edge);
+  for (const std::string& name : names_) uses.add_whole(name, type.is_edge);
+}
+
 Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
                       RowChange& change) {
   if (mode != WriteMode::replace &&
@@ -431,19 +443,6 @@ Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& st
     change.row = std::move(merged);
   }
   return change.row != stored.row;
-}
-
-RowNote note_of_load(const RowWrite& write, WriteMode mode, const RowImage& stored,
-                     const RowImage& made) {
-  RowNote note;
-  const schema::RecordType& type = *write.type;
-  if (type.is_schemaless) {
-    note.assign_all(type, made);
-  } else {
-    for (const auto& [index, value] : write.assigned) note.assign(type.properties[index].name);
-  }
-  if (mode != WriteMode::merge) note.assign_all(type, stored);
-  return note;
 }
 
 bool can_change_table(const schema::EdgeType& type) {
@@ -571,7 +570,7 @@ Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& op
   std::vector<std::string> edge_keys;
   RowMarker marker(image, options.hash_salt);
   for (Part& part : parts) part.take(out, hash, marker, edge_keys);
-  BRAID_TRY(std::move(marker).finish(out.marks, out.notes));
+  BRAID_TRY(std::move(marker).finish(out));
   append(std::move(edge_keys), out.footprint.keys);
   if (options.mode == WriteMode::replace)
     BRAID_TRY(remove_from_old_tables(image, tables, hash, out));

@@ -20,6 +20,7 @@
 
 #include "base/env/crew.h"
 #include "braid/result.h"
+#include "storage/schema/evolution.h"
 #include "storage/table/change_set.h"
 #include "storage/table/footprint.h"
 #include "storage/table/image.h"
@@ -92,6 +93,9 @@ struct BuiltChanges {
   std::vector<Mark> marks = {};
   /// They take the place of `marks` on the private fork of a transaction.
   WriteNotes notes = {};
+  /// finish_footprint() turns these into one of the marks, and sets `entries`.
+  FootprintBuilder uses = {};
+  std::vector<EntryDigest> entries = {};
   /// A hash of each pattern that MERGE has created. Another MERGE of it waits for the commit.
   std::vector<Term> merged_patterns = {};
 };
@@ -139,6 +143,8 @@ class OverwrittenLabels {
   void add(RowWrite& loaded);
   void add(const EmptiedType& emptied) { names_.insert(emptied.label); }
   bool matches(const RowImage& stored) const;
+  /// Records that the write relies on all rows of the table that it overwrites.
+  void add_reads(schema::TypeRef type, FootprintBuilder& uses) const;
 
  private:
   std::set<std::string> names_;
@@ -163,7 +169,7 @@ Status make_row(RowWrite& write, RowImage& row);
 /// nothing changes. `key_conflict` if the mode does not allow the update.
 Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
                       RowChange& change);
-/// The properties that lay_over() is about to assign or remove. `made` is from make_row().
+/// The row and the properties that lay_over() is about to assert. `made` is from make_row().
 RowNote note_of_load(const RowWrite& write, WriteMode mode, const RowImage& stored,
                      const RowImage& made);
 /// Whether WriteMode::replace can move an edge of this type to another of the type's tables.

@@ -248,25 +248,12 @@ class VectorAssigner {
                                   is_kept ? write_.before->values[embed.property] : Value())
                     .second;
     }
-    *target = type_.is_schemaless ? with_field(*target, embed.vector_field, std::move(vector))
-                                  : std::move(vector);
+    if (type_.is_schemaless) {
+      assign_field(*target, embed.vector_field, std::move(vector), write_.form == Form::kPatch);
+    } else {
+      *target = std::move(vector);
+    }
     return Unit{};
-  }
-
-  /// In a patch, a null member removes the stored one.
-  Value with_field(const Value& document, const std::string& name, Value value) const {
-    const auto* const given = document.as<Value::Object>();
-    Value::Object fields = given != nullptr ? *given : Value::Object();
-    const auto at = std::ranges::lower_bound(fields.names, name) - fields.names.begin();
-    if (columnar::find_member(fields, name) != nullptr) {
-      fields.names.erase(fields.names.begin() + at);
-      fields.values.erase(fields.values.begin() + at);
-    }
-    if (!value.is_null() || write_.form == Form::kPatch) {
-      fields.names.insert(fields.names.begin() + at, name);
-      fields.values.insert(fields.values.begin() + at, std::move(value));
-    }
-    return fields;
   }
 
   /// Empty for a new node without a key.

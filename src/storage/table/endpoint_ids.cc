@@ -40,25 +40,6 @@ Value parse_key_instant(std::string_view text) {
   return ms ? Value(DateTime{*ms}) : Value();
 }
 
-Value parse_key_member(ScalarKind kind, std::string_view text, const KeyTimeReader& read_time) {
-  if (read_time && (kind == ScalarKind::date || kind == ScalarKind::date_time)) {
-    if (Value time = read_time(text, kind); !time.is_null()) return time;
-  }
-  switch (kind) {
-    case ScalarKind::boolean:
-      return text == "true" || text == "false" ? Value(text == "true") : Value();
-    case ScalarKind::i32: return parse_key_number<std::int32_t>(text);
-    case ScalarKind::u32: return parse_key_number<std::uint32_t>(text);
-    case ScalarKind::i64: return parse_key_number<std::int64_t>(text);
-    case ScalarKind::u64: return parse_key_number<std::uint64_t>(text);
-    case ScalarKind::f32: return parse_key_number<float>(text);
-    case ScalarKind::f64: return parse_key_number<double>(text);
-    case ScalarKind::date: return parse_key_date(text);
-    case ScalarKind::date_time: return parse_key_instant(text);
-    default: return {};
-  }
-}
-
 /// The text of a String is returned as it is.
 std::optional<std::string> key_member_id(const columnar::PropertyType& type, std::string_view text,
                                          const KeyTimeReader& read_time) {
@@ -101,6 +82,26 @@ bool is_key_its_id(const schema::NodeType& type) {
 }
 
 }  // namespace
+
+Value parse_key_member(ScalarKind kind, std::string_view text, const KeyTimeReader& read_time) {
+  if (read_time && (kind == ScalarKind::date || kind == ScalarKind::date_time)) {
+    if (Value time = read_time(text, kind); !time.is_null()) return time;
+  }
+  switch (kind) {
+    case ScalarKind::boolean:
+      return text == "true" || text == "false" ? Value(text == "true") : Value();
+    case ScalarKind::i32: return parse_key_number<std::int32_t>(text);
+    case ScalarKind::u32: return parse_key_number<std::uint32_t>(text);
+    case ScalarKind::i64: return parse_key_number<std::int64_t>(text);
+    case ScalarKind::u64: return parse_key_number<std::uint64_t>(text);
+    case ScalarKind::f32: return parse_key_number<float>(text);
+    case ScalarKind::f64: return parse_key_number<double>(text);
+    case ScalarKind::date: return parse_key_date(text);
+    case ScalarKind::date_time: return parse_key_instant(text);
+    case ScalarKind::string: return std::string(text);
+    default: return {};
+  }
+}
 
 std::optional<std::string> node_id_of_key(const schema::NodeType& type, std::string_view key,
                                           const KeyTimeReader& read_time) {

@@ -17,6 +17,10 @@ namespace braid::table {
 /// Reads a Date or DateTime. If it returns null, the text is read as an id or as ISO 8601.
 using KeyTimeReader = std::function<Value(std::string_view text, columnar::ScalarKind kind)>;
 
+/// Null if the text is not a value of this kind.
+Value parse_key_member(columnar::ScalarKind kind, std::string_view text,
+                       const KeyTimeReader& read_time = {});
+
 /// The id of the node that has this key; nothing if the text is no key of the type.
 std::optional<std::string> node_id_of_key(const schema::NodeType& type, std::string_view key,
                                           const KeyTimeReader& read_time = {});

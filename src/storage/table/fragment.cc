@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include "base/columns/arrow/property_column.h"
 #include "base/columns/packed/column.h"
 #include "base/env/read_together.h"
+#include "base/util/ascii.h"
 #include "base/util/assert.h"
 #include "base/value/convert.h"
 #include "storage/schema/schemaless.h"
@@ -38,12 +38,7 @@ Error out_of_order(std::size_t batch, std::size_t row) {
 // The number of rows that the footer states.
 std::optional<std::uint64_t> rows_of(const arrow::Metadata& metadata) {
   const std::string* text = arrow::find(metadata, kFragmentRowsKey);
-  if (text == nullptr) return std::nullopt;
-  std::uint64_t rows = 0;
-  const char* const end = text->data() + text->size();
-  const auto [stop, problem] = std::from_chars(text->data(), end, rows);
-  if (problem != std::errc() || stop != end) return std::nullopt;
-  return rows;
+  return text == nullptr ? std::nullopt : base::parse_number<std::uint64_t>(*text);
 }
 
 // Braid wrote the file, so an Arrow feature that it cannot read is damage.

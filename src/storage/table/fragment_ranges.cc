@@ -2,7 +2,6 @@
 #include "storage/table/fragment_ranges.h"
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 #include "base/columns/packed/column.h"

@@ -140,11 +140,12 @@ class Image {
     return image;
   }
 
-  /// Whether a write must note which properties it assigns (row_marker.h). While the graph has a
-  /// branch, any property may still get a GREATEST rule before the merge.
+  /// Whether a write must note all properties that it assigns (row_marker.h), and not only those
+  /// whose values stay.
   bool notes_assignments(const schema::RecordType& type) const {
-    return has_branches_ || type.has_greatest_rule;
+    return has_branches_ || type.has_merge_rule;
   }
+  bool has_branches() const { return has_branches_; }
   void set_has_branches(bool has_branches) { has_branches_ = has_branches; }
 
   /// Row-level security: an image whose find(), row(), unique_holder(), edges(), degree() and

@@ -7,6 +7,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "storage/state/keys.h"
+#include "storage/table/commit_footprint.h"
 
 namespace braid::table {
 namespace {
@@ -14,6 +15,7 @@ namespace {
 constexpr std::uint8_t kMarksEncoding = 1;
 constexpr std::size_t kConfirmedItemBytes = 4;
 constexpr std::size_t kReplayedItemBytes = 17;
+constexpr std::size_t kRuledItemBytes = 16;
 /// An encoded mark without its texts, at most.
 constexpr std::uint64_t kFixedMarkBytes = 32;
 /// Joins and the coverage concern all branches. Their keys name main, which is never deleted.
@@ -31,8 +33,28 @@ CommitPlace read_commit_place(base::ByteReader& reader) {
 
 MarkKind read_mark_kind(base::ByteReader& reader) {
   const std::uint8_t kind = reader.u8();
-  if (kind == 0 || kind > static_cast<std::uint8_t>(MarkKind::kRuled)) reader.fail();
+  if (kind == 0 || kind > static_cast<std::uint8_t>(MarkKind::kCaughtUp)) reader.fail();
   return static_cast<MarkKind>(kind);
+}
+
+/// The kFinding marks of a footprint. A damaged one has none, and fails the merge that reads it.
+void append_findings(const Mark& mark, CommitPlace place,
+                     std::vector<std::pair<std::string, std::string>>& entries) {
+  const Result<CommitFootprint> footprint = decode_footprint(mark.detail);
+  if (!footprint) return;
+  const std::string suffix = state::version_suffix(place.position);
+  for (const UsedRows& group : footprint->rows) {
+    if (!group.use.has_finding()) continue;
+    base::ByteWriter value;
+    put_commit_place(value, mark.origin ? mark.origin : place);
+    value.bytes(Finding{footprint->finder, group.use}.encode());
+    const std::vector<std::uint64_t> any_row{0};
+    for (const std::uint64_t row : group.rows.empty() ? any_row : group.rows) {
+      entries.emplace_back(
+          mark_version_prefix(group.table, place.branch, MarkKind::kFinding, row) + suffix,
+          value.view());
+    }
+  }
 }
 
 }  // namespace
@@ -77,6 +99,15 @@ std::string ruled_item(std::string_view label, std::string_view scope) {
   std::string item = confirmed_item(label).append(scope);
   item.resize(kRuledItemBytes);
   return item;
+}
+
+std::set<std::string> ruled_items_in(const std::vector<Mark>& marks) {
+  std::set<std::string> items;
+  for (const Mark& mark : marks) {
+    for (std::size_t at = 0; at < mark.detail.size(); at += kRuledItemBytes)
+      items.insert(mark.detail.substr(at, kRuledItemBytes));
+  }
+  return items;
 }
 
 void MarkCollector::add_items(const Mark& mark, Group& group) {
@@ -167,22 +198,30 @@ std::string mark_version_prefix(TableId table, BranchIncarnation branch, MarkKin
 
 void append_mark_effects(const std::vector<Mark>& marks, CommitPlace own,
                          std::vector<state::StateWrite>& writes) {
-  std::map<std::string, base::ByteWriter> entries;
+  std::vector<std::pair<std::string, std::string>> entries;
   for (const Mark& mark : marks) {
     const CommitPlace place = mark.place.branch == BranchIncarnation{} ? own : mark.place;
     const bool is_shared = mark.kind == MarkKind::kJoined || mark.kind == MarkKind::kCovered;
     const auto add = [&](std::uint64_t row) {
-      base::ByteWriter& value =
-          entries[mark_version_prefix(mark.table, is_shared ? kSharedMarksBranch : place.branch,
-                                      mark.kind, row) +
-                  state::version_suffix(place.position)];
+      base::ByteWriter value;
       put_commit_place(value, mark.origin ? mark.origin : place);
       value.bytes(mark.detail);
+      entries.emplace_back(
+          mark_version_prefix(mark.table, is_shared ? kSharedMarksBranch : place.branch, mark.kind,
+                              row) +
+              state::version_suffix(place.position),
+          std::move(value).take());
     };
     add(mark.row);
     if (mark.kind == MarkKind::kBrought) add(mark.origin.branch.value);
+    if (mark.kind == MarkKind::kFootprint) append_findings(mark, place, entries);
   }
-  for (auto& [key, value] : entries) writes.push_back({key, std::move(value).take()});
+  std::ranges::stable_sort(entries, {}, &std::pair<std::string, std::string>::first);
+  for (auto entry = entries.begin(); entry != entries.end();) {
+    auto& [key, value] = *entry;
+    for (++entry; entry != entries.end() && entry->first == key; ++entry) value += entry->second;
+    writes.push_back({std::move(key), std::move(value)});
+  }
 }
 
 Result<std::vector<Mark>> marks_of_entry(std::string_view key, std::string_view value) {
@@ -198,6 +237,15 @@ Result<std::vector<Mark>> marks_of_entry(std::string_view key, std::string_view 
   } while (reader.remaining() > 0 && !reader.failed());
   BRAID_TRY(reader.finish("a mark entry"));
   return marks;
+}
+
+std::string entry_value(const std::vector<Mark>& marks) {
+  base::ByteWriter value;
+  for (const Mark& mark : marks) {
+    put_commit_place(value, mark.origin);
+    value.bytes(mark.detail);
+  }
+  return std::move(value).take();
 }
 
 std::string JoinEnd::encode() const {

@@ -38,8 +38,8 @@ enum class MarkKind : std::uint8_t {
   kAbsorbed,
   /// The keyed edge got another id. `detail` has the hashes of its possible successors.
   kMoved,
-  /// The origin changed the row, and assigned the properties in `detail` together. Without a
-  /// table: the commits up to this one may lack such marks.
+  /// The origin, which has no footprint, changed the row and assigned the properties in `detail`.
+  /// Without a table: the commits up to this one may have recorded only their findings.
   kConfirmed,
   /// The origin changed a number by picking or reverting the commits in `detail`.
   kReplayed,
@@ -53,14 +53,27 @@ enum class MarkKind : std::uint8_t {
   kOmitted,
   /// Every merge and join after the mark's place is in the index.
   kCovered,
-  /// The merge brought an undo from a branch other than main.
+  /// The merge brought an undo from a branch other than main. The origin and `detail` are those of
+  /// one of its kOmitted marks, followed by its place. Before format 15 they are empty.
   kBroughtUndo,
   /// The origin is a refresh. `detail` says what the inputs said then.
   kRefreshed,
   /// `detail` has the inputs of a refresh that supply the row. Without a table it describes them.
   kSupplied,
-  /// The origin gave the node labels for which its writer had row rules. `detail` has them.
+  /// The origin gave the node labels, or a type, for which its writer had row rules. `detail` has
+  /// them.
   kRuled,
+  /// The merge took back a change of the row, or did so because of the row. `detail` has a letter
+  /// that says which, and the number of the conflict.
+  kOverruled,
+  /// `detail` is the footprint of the origin (commit_footprint.h).
+  kFootprint,
+  /// The origin found the row or some of its values. The index derives it from a footprint.
+  kFinding,
+  /// The write changed nothing. `row` is a digest of it, so that a repetition need not be logged.
+  kIdle,
+  /// The merge has seen the idle writes of the origin's branch, whose number is in `row`.
+  kCaughtUp,
 };
 
 struct Mark {
@@ -82,13 +95,17 @@ struct Mark {
 /// Never 0. `salt` is content_hash_salt() of the graph.
 std::uint64_t row_mark_hash(std::uint64_t salt, std::string_view id);
 
+/// Whether the record of a write that makes no commit keeps such a mark.
+inline bool is_kept_when_idle(const Mark& mark) { return mark.kind >= MarkKind::kFootprint; }
+
 /// The item for a property in the detail of a kConfirmed mark.
 std::string confirmed_item(std::string_view property);
 
 /// An item in the detail of a kRuled mark. It begins with the confirmed_item() of the label.
 /// `scope` is RowFilter::scope() of that label.
 std::string ruled_item(std::string_view label, std::string_view scope);
-inline constexpr std::size_t kRuledItemBytes = 16;
+/// The items of all these marks, which are of the kind kRuled.
+std::set<std::string> ruled_items_in(const std::vector<Mark>& marks);
 
 /// An item in the detail of a kReplayed mark.
 struct Replay {
@@ -111,7 +128,8 @@ class MarkCollector {
   /// A mark that stands for others of several origins gets `common_origin`.
   explicit MarkCollector(CommitPlace common_origin = {}) : common_origin_(common_origin) {}
 
-  /// Requires: the kind is kDeleted, kAbsorbed, kMoved, kConfirmed, kReplayed or kRuled.
+  /// Requires: the kind is kDeleted, kAbsorbed, kMoved, kConfirmed, kReplayed, kRuled or
+  /// kOverruled.
   void add(Mark mark);
   bool is_full() const { return bytes_ > kBytesMax; }
   std::vector<Mark> take() &&;
@@ -146,6 +164,9 @@ void append_mark_effects(const std::vector<Mark>& marks, CommitPlace own,
 
 /// The marks of one state entry. Each has its place and its origin, and none an id.
 Result<std::vector<Mark>> marks_of_entry(std::string_view key, std::string_view value);
+
+/// The inverse of marks_of_entry().
+std::string entry_value(const std::vector<Mark>& marks);
 
 /// The detail of a kJoined mark.
 struct JoinEnd {

@@ -215,7 +215,8 @@ Status MutationBuilder::put(Table& table, Row found, RowWrite& write, RowImage& 
   }
   found.before.ordinal = write.ordinal;
   if (found.now) {
-    if (image_.notes_assignments(*table.type)) note_assigned(table, found, write.assigned, nullptr);
+    note_assigned(table, found, write.assigned, nullptr);
+    if (is_stored) table.notes[found.position].use.flags |= RowUse::kAsserted;
   } else if (is_stored && successor != Successor::kMovedEdge) {
     table.notes[found.position].is_recreated = true;
   } else if (is_stored && image_.notes_assignments(*table.type)) {
@@ -412,8 +413,10 @@ Status MutationBuilder::settle(Table& table, Row row, PendingRows::Table& out) {
   } else {
     const bool has_moved = was_there && note_move(type.id, before.row, *now, moved_);
     const bool is_changed = !was_there || has_moved || !same_values(*now, before.row);
-    if (const auto note = table.notes.find(position); note != table.notes.end())
-      marker_.add_row(type, std::move(note->second), *now, is_changed);
+    if (const auto note = table.notes.find(position); note != table.notes.end()) {
+      if (is_changed) note->second.add_changes(type, before.row, *now);
+      marker_.add_row(type, std::move(note->second), *now, before.stamp);
+    }
     if (!is_changed) return Unit{};
     hash_.replace(type, table.is_edge, was_there ? &before.row : nullptr, &*now);
     if (was_there && all_unique_tuples(type, before.row) != all_unique_tuples(type, *now))
@@ -472,7 +475,7 @@ Result<BuiltChanges> MutationBuilder::finish() && {
   out.terms = written_terms(hash_.labels(), out, image_.schema());
   out.counts = counts_;
   const std::uint64_t salt = marker_.salt();
-  BRAID_TRY(std::move(marker_).finish(out.marks, out.notes));
+  BRAID_TRY(std::move(marker_).finish(out));
   BRAID_TRY(mark_newly_ruled(image_, salt, out.changes, out.marks));
   return out;
 }

@@ -94,6 +94,9 @@ class MutationBuilder {
   /// Only for the commit's marks: the caller changes and removes the rows itself.
   void note_absorption(Absorption absorption) { marker_.add_absorption(std::move(absorption)); }
 
+  /// The caller adds what its statements have read and asserted, before it changes the rows.
+  FootprintBuilder& uses() { return marker_.uses(); }
+
   /// Where the rows stand that statements have looked at or changed; nullopt: not there.
   using Pending = RowsById;
   /// Until the next statement changes something.
@@ -207,7 +210,7 @@ class MutationBuilder {
                             const std::vector<std::pair<std::size_t, Value>>& assigned,
                             const std::vector<std::string>* named);
   /// These two return whether the row has changed.
-  Result<bool> edit_values(const Table& table, RowImage& row, Edit& changes);
+  Result<bool> edit_values(const Table& table, RowImage& row, Edit& changes, RowNote& note);
   Result<bool> edit_members(const Table& table, RowImage& row, Edit& changes);
   /// Merges the edited rows into the settled ones.
   Status settle_edited(Table& table, PendingRows::Table& out);

@@ -44,6 +44,18 @@ void set_members(Value::Object& object, std::span<std::pair<std::string_view, Va
   object = std::move(out);
 }
 
+/// Notes the cells that change if a column gets this value.
+void note_change(const schema::RecordType& type, const RowImage& row, std::size_t column,
+                 const Value& value, RowNote& note) {
+  if (!type.is_schemaless)
+    return note.use.add_cell(property_cell(type.properties[column].name), RowUse::kChanged);
+  RowImage before{{}, {}, {}, {Value::List(), Value::Object()}};
+  RowImage after = before;
+  before.values[column] = row.values[column];
+  after.values[column] = value;
+  note.add_changes(type, before, after);
+}
+
 RowNote note_of_edit(const schema::RecordType& type, const MutationBuilder::Edit& changes) {
   RowNote note;
   if (type.is_schemaless) {
@@ -97,7 +109,7 @@ Status MutationBuilder::update(TableId table_id, std::string_view id,
   read_key(table_id, id);
   BRAID_ASSIGN(const Row row, row_of(table, id));
   if (!row.now) return no_row_to_update(type, id);
-  if (image_.notes_assignments(*table.type)) note_assigned(table, row, assigned, named);
+  note_assigned(table, row, assigned, named);
   std::vector<std::pair<std::size_t, Value>> with_vectors;
   if (const schema::NodeType* const node = embedding_type(table_id)) {
     with_vectors = assigned;
@@ -111,7 +123,8 @@ Status MutationBuilder::update(TableId table_id, std::string_view id,
   return Unit{};
 }
 
-Result<bool> MutationBuilder::edit_values(const Table& table, RowImage& row, Edit& changes) {
+Result<bool> MutationBuilder::edit_values(const Table& table, RowImage& row, Edit& changes,
+                                          RowNote& note) {
   const schema::RecordType& type = *table.type;
   if (const schema::NodeType* const node = embedding_type(type.id)) {
     BRAID_TRY(assign_vectors({.type = *node,
@@ -124,6 +137,7 @@ Result<bool> MutationBuilder::edit_values(const Table& table, RowImage& row, Edi
     BRAID_TRY(check_update(type, row, index, value));
     if (value.is_null()) value = type.properties[index].default_value;
     if (columnar::same_value(row.values[index], value)) continue;
+    note_change(type, row, index, value, note);
     hash_.note_edit(type, table.is_edge, row, index, false);
     row.values[index] = std::move(value);
     hash_.note_edit(type, table.is_edge, row, index, true);
@@ -160,12 +174,13 @@ Result<std::uint64_t> MutationBuilder::edit(TableId table_id, std::string_view i
   if (!stored || known(table, id)) return no_row_to_update(*table.type, id);
   RowImage& row = stored->row;
   const std::string tuples = all_unique_tuples(*table.type, row);
-  RowNote note;
-  if (image_.notes_assignments(*table.type)) note = note_of_edit(*table.type, changes);
-  BRAID_ASSIGN(const bool has_new_values, edit_values(table, row, changes));
+  RowNote note = note_of_edit(*table.type, changes);
+  BRAID_ASSIGN(const bool has_new_values, edit_values(table, row, changes, note));
   BRAID_ASSIGN(const bool has_new_members, edit_members(table, row, changes));
   const bool is_changed = has_new_values || has_new_members;
-  if (!note.assigned.empty()) marker_.add_row(*table.type, std::move(note), row, is_changed);
+  for (const auto& [name, value] : changes.members)
+    note.use.add_cell(property_cell(name), RowUse::kChanged);
+  marker_.add_row(*table.type, std::move(note), row, stored->stamp);
   std::uint64_t bytes = 0;
   if (!is_changed) return bytes;
   if (tuples != all_unique_tuples(*table.type, row)) table.changes_tuples = true;

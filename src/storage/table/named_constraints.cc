@@ -46,22 +46,6 @@ const Value& field_named(const std::vector<Value>& values, const std::string& na
   return found != nullptr ? *found : absent_value();
 }
 
-void assign_field(Value& column, const std::string& name, const Value& value) {
-  const auto* const stored = column.as<Value::Object>();
-  Value::Object fields = stored != nullptr ? *stored : Value::Object();
-  const auto found = std::ranges::lower_bound(fields.names, name);
-  const auto at = found - fields.names.begin();
-  if (found != fields.names.end() && *found == name) {
-    fields.names.erase(found);
-    fields.values.erase(fields.values.begin() + at);
-  }
-  if (!value.is_null()) {
-    fields.names.insert(fields.names.begin() + at, name);
-    fields.values.insert(fields.values.begin() + at, value);
-  }
-  column = std::move(fields);
-}
-
 void assign_label(Value& column, const std::string& label, bool is_present) {
   const auto* const stored = column.as<Value::List>();
   if (stored == nullptr) {
@@ -154,6 +138,22 @@ std::vector<std::uint32_t> uniques_with(const schema::RecordType& type,
 }
 
 }  // namespace
+
+void assign_field(Value& column, const std::string& name, Value value, bool keeps_null) {
+  const auto* const stored = column.as<Value::Object>();
+  Value::Object fields = stored != nullptr ? *stored : Value::Object();
+  const auto found = std::ranges::lower_bound(fields.names, name);
+  const auto at = found - fields.names.begin();
+  if (found != fields.names.end() && *found == name) {
+    fields.names.erase(found);
+    fields.values.erase(fields.values.begin() + at);
+  }
+  if (keeps_null || !value.is_null()) {
+    fields.names.insert(fields.names.begin() + at, name);
+    fields.values.insert(fields.values.begin() + at, std::move(value));
+  }
+  column = std::move(fields);
+}
 
 std::vector<std::uint32_t> uniques_for(const schema::RecordType& type, const RowImage& row) {
   return uniques_with(type, row.values);

@@ -16,6 +16,8 @@ namespace braid::table {
 const Value& value_of_member(const std::vector<Value>& values, const schema::Member& member);
 /// The inverse. Null does not remove the type of an edge.
 void assign_member(std::vector<Value>& values, const schema::Member& member, const Value& value);
+/// Sets a member of a document. A patch keeps a null, which removes the stored member.
+void assign_field(Value& column, const std::string& name, Value value, bool keeps_null = false);
 /// Separated by commas, and without labels.
 std::string member_names(const schema::RecordType& type, std::span<const schema::Member> members);
 

@@ -29,8 +29,7 @@ Result<bool> satisfies_rules(const Image& image, TableId table, std::string_view
 bool has_ruled_labels(const Image& image, TableId table) {
   const schema::Schema& types = image.schema();
   const schema::NodeType* const nodes = types.node_type(table);
-  return image.is_restricted() && nodes != nullptr && nodes->is_schemaless &&
-         image.notes_assignments(*nodes);
+  return image.is_restricted() && nodes != nullptr && image.notes_assignments(*nodes);
 }
 
 }  // namespace
@@ -163,6 +162,10 @@ std::string newly_ruled_labels(const Image& image, TableId table, const RowImage
   if (!has_ruled_labels(image, table) ||
       (before == nullptr && !columnar::DerivedId::parse(after.id)))
     return items;
+  if (const schema::NodeType& type = *image.schema().node_type(table); !type.is_schemaless) {
+    const std::string scope = before == nullptr ? image.filter()->scope(table, nullptr) : "";
+    return scope.empty() ? items : ruled_item(type.name, scope);
+  }
   const auto earlier = before != nullptr ? labels_or_type(*before) : std::vector<std::string>();
   for (const std::string& label : labels_or_type(after)) {
     if (std::ranges::count(earlier, label) > 0) continue;
@@ -183,6 +186,7 @@ Status mark_newly_ruled(const Image& image, std::uint64_t salt, const ChangeSet&
       if (change.kind == ChangeKind::remove) continue;
       std::optional<StoredRow> before;
       if (change.kind != ChangeKind::insert) {
+        if (!image.schema().is_schemaless()) continue;
         const std::vector<std::string> labels = labels_or_type(change.row);
         if (image.filter()->scope(changed.table, &labels).empty()) continue;
         BRAID_ASSIGN(before, image.whole().row(changed.table, change.row.id));

@@ -5,33 +5,13 @@
 #include <iterator>
 #include <set>
 
+#include "base/util/hash.h"
+#include "base/value/value_codec.h"
+#include "storage/table/change_builder.h"
+#include "storage/table/row_naming.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::table {
-namespace {
-
-constexpr std::size_t kNotedItemBytes = 4;
-
-void insert_noted_item(std::string& items, std::string_view item) {
-  std::size_t low = 0;
-  for (std::size_t high = items.size() / kNotedItemBytes; low < high;) {
-    const std::size_t middle = (low + high) / 2;
-    const int order = items.compare(middle * kNotedItemBytes, kNotedItemBytes, item);
-    if (order == 0) return;
-    if (order < 0) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  items.insert(low * kNotedItemBytes, item);
-}
-
-}  // namespace
-
-void RowNote::assign(std::string_view property) {
-  insert_noted_item(assigned, confirmed_item(property));
-}
 
 void RowNote::assign_all(const schema::RecordType& type, const RowImage& row) {
   if (type.is_schemaless) {
@@ -43,44 +23,47 @@ void RowNote::assign_all(const schema::RecordType& type, const RowImage& row) {
   }
 }
 
-void RowNote::add(const RowNote& other) {
-  is_recreated = is_recreated || other.is_recreated;
-  for (std::size_t at = 0; at < other.assigned.size(); at += kNotedItemBytes)
-    insert_noted_item(assigned, std::string_view(other.assigned).substr(at, kNotedItemBytes));
+void RowNote::add_changes(const schema::RecordType& type, const RowImage& before,
+                          const RowImage& after) {
+  if (type.is_schemaless) {
+    for (const CellName name : RowNaming({&type}).differences(&before, &after))
+      use.add_cell(name, RowUse::kChanged);
+    return;
+  }
+  if (before.src != after.src || before.dst != after.dst) use.add_cell(kEndsCell, RowUse::kChanged);
+  for (std::size_t i = 0; i < after.values.size(); ++i) {
+    if (!columnar::same_value(before.values[i], after.values[i]))
+      use.add_cell(property_cell(type.properties[i].name), RowUse::kChanged);
+  }
 }
 
-std::string RowNote::confirmed(const schema::RecordType& type) const {
-  std::string items;
-  if (assigned.size() < 2 * kNotedItemBytes) return items;
-  std::string key;
-  for (const schema::Member& member : type.key) {
-    if (member.kind == schema::Member::Kind::property)
-      key += confirmed_item(type.properties[member.property].name);
+RowNote note_of_load(const RowWrite& write, WriteMode mode, const RowImage& stored,
+                     const RowImage& made) {
+  RowNote note{.use = {RowUse::kAsserted | RowUse::kLoaded}};
+  const schema::RecordType& type = *write.type;
+  if (type.is_schemaless) {
+    note.assign_all(type, made);
+    for (const std::string& label : labels_or_type(made))
+      note.use.add_cell(label_cell(label), RowUse::kPattern);
+  } else {
+    for (const auto& [index, value] : write.assigned) note.assign(type.properties[index].name);
   }
-  for (std::size_t at = 0; at < assigned.size(); at += kNotedItemBytes) {
-    const std::string_view item = std::string_view(assigned).substr(at, kNotedItemBytes);
-    if (!has_item(key, item)) items += item;
-  }
-  if (items.size() < 2 * kNotedItemBytes) items.clear();
-  return items;
+  if (mode != WriteMode::merge) note.assign_all(type, stored);
+  return note;
 }
 
 void RowMarker::add_row(const schema::RecordType& type, RowNote note, const RowImage& after,
-                        bool is_changed) {
-  if (keeps_notes()) {
-    notes_.rows.emplace_back(NotedRow{type.id, after.id}, std::move(note));
-    return;
-  }
+                        Position stamp) {
+  if (keeps_notes()) notes_.rows.emplace_back(NotedRow{type.id, after.id}, note.is_recreated);
   if (note.is_recreated) {
     marks_.push_back(
-        {MarkKind::kDeleted, type.id, row_mark_hash(salt_, after.id), {}, {}, after.id});
-    if (image_->notes_assignments(type)) note.assign_all(type, after);
+        {MarkKind::kDeleted, type.id, row_mark_hash(salt(), after.id), {}, {}, after.id});
+    note.assign_all(type, after);
   }
-  if (!is_changed) return;
-  if (std::string items = note.confirmed(type); !items.empty()) {
-    marks_.push_back(
-        {MarkKind::kConfirmed, type.id, row_mark_hash(salt_, after.id), {}, std::move(items)});
-  }
+  const auto is_changed = [](const RowUse::Cell& cell) { return cell.has(RowUse::kChanged); };
+  if (image_->notes_assignments(type) || note.use.flags != 0 || !uses_.empty() ||
+      !std::ranges::all_of(note.use.cells, is_changed))
+    uses_.add(type.id, after.id, note.use, stamp);
 }
 
 void RowMarker::add_absorption(Absorption absorption) {
@@ -90,6 +73,7 @@ void RowMarker::add_absorption(Absorption absorption) {
 }
 
 void RowMarker::add_rows(RowMarker&& other) {
+  uses_.append(other.uses_);
   std::ranges::move(other.marks_, std::back_inserter(marks_));
   std::ranges::move(other.notes_.rows, std::back_inserter(notes_.rows));
 }
@@ -105,21 +89,42 @@ Status RowMarker::mark_survivors() {
   }
   for (const auto& [table, id] : survivors) {
     BRAID_ASSIGN(const auto found, stored.find(table, id));
-    if (found) marks_.push_back({MarkKind::kAbsorbed, table, row_mark_hash(salt_, id), {}, {}, id});
+    if (found)
+      marks_.push_back({MarkKind::kAbsorbed, table, row_mark_hash(salt(), id), {}, {}, id});
   }
   return Unit{};
 }
 
-Status RowMarker::finish(std::vector<Mark>& marks, WriteNotes& notes) && {
+Status RowMarker::finish(BuiltChanges& built) && {
   if (keeps_notes()) {
-    notes = std::move(notes_);
-    return Unit{};
+    built.notes = std::move(notes_);
+  } else {
+    BRAID_TRY(mark_survivors());
+    MarkCollector collector;
+    for (Mark& mark : marks_) collector.add(std::move(mark));
+    built.marks = std::move(collector).take();
   }
-  BRAID_TRY(mark_survivors());
-  MarkCollector collector;
-  for (Mark& mark : marks_) collector.add(std::move(mark));
-  marks = std::move(collector).take();
+  built.uses = std::move(uses_);
   return Unit{};
+}
+
+std::uint32_t finder_of(std::string_view principal, std::string_view purpose) {
+  return static_cast<std::uint32_t>(base::xxh3_128(purpose, base::xxh3_128(principal).low).low);
+}
+
+void finish_footprint(BuiltChanges& built, const Image& image, std::string_view principal,
+                      std::string_view purpose) {
+  using Need = FootprintBuilder::Need;
+  if (built.uses.empty() && !image.has_branches()) return;
+  Need need = image.has_branches() ? Need::kAll : Need::kFindings;
+  for (const schema::TypeRef type : schema::types_of(image.schema())) {
+    if (need == Need::kFindings && type->has_merge_rule) need = Need::kAssignments;
+  }
+  CommitFootprint footprint =
+      std::exchange(built.uses, {}).finish(built.changes, need, &built.entries);
+  footprint.finder = finder_of(principal, purpose);
+  if (!footprint.empty())
+    built.marks.push_back({.kind = MarkKind::kFootprint, .detail = encode(footprint)});
 }
 
 }  // namespace braid::table

@@ -12,6 +12,7 @@
 #include "base/util/assert.h"
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
+#include "storage/schema/default_value.h"
 #include "storage/state/keys.h"
 #include "storage/table/edge_tables.h"
 #include "storage/table/effects.h"
@@ -22,16 +23,6 @@
 
 namespace braid::table {
 namespace {
-
-bool in_range(const schema::Range& range, const Value& value) {
-  if (const auto* i32 = value.as<std::int32_t>()) return range.admits(std::int64_t{*i32});
-  if (const auto* i64 = value.as<std::int64_t>()) return range.admits(*i64);
-  if (const auto* u32 = value.as<std::uint32_t>()) return range.admits(std::uint64_t{*u32});
-  if (const auto* u64 = value.as<std::uint64_t>()) return range.admits(*u64);
-  if (const auto* f32 = value.as<float>()) return range.admits(double{*f32});
-  if (const auto* f64 = value.as<double>()) return range.admits(*f64);
-  return false;
-}
 
 // In whole characters.
 std::string beginning_of(std::string_view text) {
@@ -502,7 +493,7 @@ Status validate_row(const RowRef& row, const std::function<Status()>& poll) {
   }
   for (const schema::Range& range : type.ranges) {
     const Value& value = values[range.property];
-    if (value.is_null() || in_range(range, value)) continue;
+    if (value.is_null() || schema::in_range(range, value)) continue;
     const std::string& name = type.properties[range.property].name;
     return row_violation("range", fmt::format("{} of {} is outside its @range", name, type.name),
                          row)

@@ -48,7 +48,7 @@ bool Sequencer::Barrier::stops(const PreparedChange& change) const {
   const std::vector<manifest::TableCounts>& staged = change.staged_tables;
   if (options_.is_whole_branch) {  // what is built again may write although this did not
     return !inlined.empty() || !staged.empty() || !change.revision.empty() || change.build ||
-           is_multi_graph_step(change);
+           !change.built.marks.empty() || is_multi_graph_step(change);
   }
   const auto is_kept = [&](const auto& written) {
     return std::find(tables_.begin(), tables_.end(), written.table) != tables_.end();

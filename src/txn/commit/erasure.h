@@ -19,7 +19,8 @@
 
 namespace braid::commit {
 
-/// The state store's entry for table::Layers::erased_at().
+/// The state store's entry for table::Layers::erased_at(). It is also the prefix of the entries
+/// for erased keys.
 inline constexpr std::string_view kErasureKey = "y";
 
 struct Erasure {

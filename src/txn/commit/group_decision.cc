@@ -94,10 +94,11 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(PreparedChan
   }
   BoundDomains* const domains = bound ? &*bound : nullptr;
   if (is_graph_commit(change)) return bind_commit(change, attempts, domains);
-  if (change.key_is_callers ||
+  std::vector<table::Mark> marks = idle_marks(change);
+  if (change.key_is_callers || !marks.empty() ||
       (has_branch(change) && raises_fence(change.batch, branch_of(change))) ||
       (bound && (bound->decision.part.has_effect() || bound->decision.raises_fence))) {
-    return bind_receipt(change, attempts, domains);
+    return bind_receipt(change, attempts, domains, std::move(marks));
   }
   // Nothing to change and nothing to remember: no record at all.
   Verdict verdict;
@@ -307,6 +308,14 @@ std::string GroupDecision::touched_part(const PreparedChange& change) const {
   // It may hold erased values, so it is planned again as after a schema change.
   if (change.token.based_on < heads_.layers->erased_at()) return kSchemaMember;
   if (change.built_in_group) return "group";
+  if (change.writes_seen && *change.writes_seen < last()) {
+    const std::string key =
+        table::mark_version_prefix({}, change.token.branch, table::MarkKind::kFootprint, 0);
+    if (recent_.may_be_written_after(*change.writes_seen, key)) {
+      const auto newest = state::newest_at(group_view(), key, last());
+      if (!newest || (*newest && (*newest)->position > *change.writes_seen)) return kWritesMember;
+    }
+  }
   const table::Footprint& footprint = change.built.footprint;
   const Position since = change.token.based_on;
   // A footprint is of its own branch alone, and only a commit on that writes there.
@@ -334,11 +343,13 @@ state::StateView GroupDecision::group_view() const {
 table::Image GroupDecision::image_for(const PreparedChange& change) const {
   std::vector<table::LineageStep> lineage = root_->lineage(branch_of(change));
   lineage.front().up_to = last();
-  return {group_view(),
-          std::move(lineage),
-          heads_.catalogs->at(change.token.catalog),
-          source_,
-          {heads_.layers, &parts_.fragments}};
+  table::Image image{group_view(),
+                     std::move(lineage),
+                     heads_.catalogs->at(change.token.catalog),
+                     source_,
+                     {heads_.layers, &parts_.fragments}};
+  image.set_has_branches(heads_.branches.visible_count() > 1);
+  return image;
 }
 
 const manifest::Branch& GroupDecision::branch_of(const PreparedChange& change) const {
@@ -389,6 +400,8 @@ void GroupDecision::note_last() {
   } else {
     append_commit_effects({change.batch.batch_id, nullptr, {}}, member.receipt.position, {}, {},
                           heads_.catalogs->schema_at(manifest::kFirstCatalog), writes_);
+    table::append_mark_effects(member.idle_marks, {change.batch.scope.branch, member.position},
+                               writes_);
   }
   std::ranges::move(member.transaction_writes, std::back_inserter(writes_));
   member.transaction_writes.clear();
@@ -481,7 +494,8 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
 
 std::optional<GroupDecision::Verdict> GroupDecision::bind_receipt(PreparedChange& change,
                                                                   std::uint32_t attempts,
-                                                                  BoundDomains* domains) {
+                                                                  BoundDomains* domains,
+                                                                  std::vector<table::Mark> marks) {
   Member member;
   member.receipt.version = unchanged_version(change);
   member.receipt.position = last().next();
@@ -496,8 +510,10 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_receipt(PreparedChange
     member.transaction_writes = std::move(domains->writes);
     draft = make_transaction(change.batch, part, member.receipt, parts_.env.random);
   }
+  append_marks(marks, draft, parts_.env.random);
   if (change.returned) draft.sections.push_back(*change.returned);
   if (!fits(draft)) return std::nullopt;
+  member.idle_marks = std::move(marks);
   member.position = member.receipt.position;
   member.change = &change;
   return add(std::move(member), std::move(draft), attempts);

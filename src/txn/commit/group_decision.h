@@ -99,6 +99,8 @@ class GroupDecision {
     Position position;
     /// Of a transaction, until its effects are worked out.
     std::vector<state::StateWrite> transaction_writes;
+    /// The marks of a write that makes no commit.
+    std::vector<table::Mark> idle_marks;
   };
   /// The transaction part of a change, decided and bound to the next position.
   struct BoundDomains {
@@ -155,9 +157,12 @@ class GroupDecision {
   /// Moves the heads over the commit that is about to be added.
   void advance_heads(const PreparedChange& change, const manifest::CommitMeta& meta,
                      std::size_t events, std::vector<state::StateWrite>& writes);
+  /// The marks that a change without graph rows logs. A protected branch takes none, unless they
+  /// come with a reviewed merge.
+  std::vector<table::Mark> idle_marks(const PreparedChange& change);
   /// Of a change without graph rows.
   std::optional<Verdict> bind_receipt(PreparedChange& change, std::uint32_t attempts,
-                                      BoundDomains* domains);
+                                      BoundDomains* domains, std::vector<table::Mark> marks = {});
   /// The version that the receipt of a change without graph rows reports.
   Version unchanged_version(const PreparedChange& change) const;
   std::int64_t commit_time(const PreparedChange& change) const;

@@ -12,6 +12,7 @@
 #include "base/util/coding.h"
 #include "storage/state/keys.h"
 #include "storage/state/registry.h"
+#include "storage/table/commit_footprint.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/record.h"
 
@@ -136,6 +137,7 @@ ConfirmedChange confirmed_of(const PreparedChange& change) {
   if (bytes > kConfirmedKeysBytesMax) widen_keys(out.footprint);
   widen_predicates(out.footprint);
   if (!out.footprint.tables.empty()) out.reliance = change.reliance;
+  if (!change.built.marks.empty()) out.commit_footprint = change.built.marks.front().detail;
   return out;
 }
 
@@ -160,7 +162,9 @@ std::string encode(const ConfirmedChange& change) {
   for (const TableId table : change.footprint.tables) writer.varint(table.value);
   writer.varint(change.footprint.keys.size());
   for (const std::string& key : change.footprint.keys) writer.bytes(key);
-  if (change.reliance != Reliance::kAnyRow) writer.u8(static_cast<std::uint8_t>(change.reliance));
+  if (change.reliance != Reliance::kAnyRow || !change.commit_footprint.empty())
+    writer.u8(static_cast<std::uint8_t>(change.reliance));
+  if (!change.commit_footprint.empty()) writer.bytes(change.commit_footprint);
   return std::move(writer).take();
 }
 
@@ -194,8 +198,10 @@ Result<ConfirmedChange> decode_confirmed(std::string_view bytes) {
   }
   if (reader.remaining() > 0) {
     change.reliance = static_cast<Reliance>(reader.u8());
-    if (change.reliance != Reliance::kOwnRows && change.reliance != Reliance::kOwnAndPresentRows) {
-      reader.fail();
+    if (change.reliance > Reliance::kOwnAndPresentRows) reader.fail();
+    if (change.reliance == Reliance::kAnyRow || reader.remaining() > 0) {
+      change.commit_footprint = reader.bytes();
+      if (!table::decode_footprint(change.commit_footprint)) reader.fail();
     }
   }
   BRAID_TRY(reader.finish("a confirmed write"));
@@ -369,6 +375,10 @@ Result<PreparedChange> read_confirmed(const log::CommitLog& log, const Intent& i
   change.built.counts = confirmed.counts;
   change.built.footprint = std::move(confirmed.footprint);
   change.reliance = confirmed.reliance;
+  if (!confirmed.commit_footprint.empty()) {
+    change.built.marks.push_back(
+        {.kind = table::MarkKind::kFootprint, .detail = std::move(confirmed.commit_footprint)});
+  }
   change.staged_tables = std::move(confirmed.tables);
   change.encoded = table::encode(change.built.changes, schema);
   change.changes_section = make_section(SectionTag::changes, change.encoded.bytes, random);

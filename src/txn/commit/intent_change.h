@@ -58,6 +58,8 @@ struct ConfirmedChange {
   std::vector<manifest::TableCounts> tables;
   table::Footprint footprint;
   Reliance reliance = Reliance::kAnyRow;
+  /// The encoded table::CommitFootprint, if the change has one.
+  std::string commit_footprint = {};
 };
 /// More bytes of keys than that are not confirmed: tables take their place, which may cost false
 /// conflicts after a crash.

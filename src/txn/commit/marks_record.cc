@@ -28,12 +28,16 @@ Result<std::vector<table::Mark>> marks_of(const log::Record& record) {
   return table::decode_marks(*body);
 }
 
+bool is_expiring(const table::Mark& mark) {
+  return mark.table != TableId{} || table::is_kept_when_idle(mark);
+}
+
 std::vector<table::Mark> lasting_marks(std::vector<table::Mark> marks) {
   std::set<TableId> named;
   for (const table::Mark& mark : marks) {
     if (!mark.id.empty()) named.insert(mark.table);
   }
-  std::erase_if(marks, [](const table::Mark& mark) { return mark.table != TableId{}; });
+  std::erase_if(marks, is_expiring);
   for (const TableId table : named) marks.push_back({table::MarkKind::kDeleted, table});
   return marks;
 }

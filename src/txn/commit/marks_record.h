@@ -23,6 +23,8 @@ log::RecordDraft make_marks_record(const std::vector<table::Mark>& marks, env::R
 /// table in which a mark named a row by its id.
 Result<std::vector<table::Mark>> marks_of(const log::Record& record);
 
+/// Whether the mark leaves its record when that expires.
+bool is_expiring(const table::Mark& mark);
 /// What marks_of() returns after expiry.
 std::vector<table::Mark> lasting_marks(std::vector<table::Mark> marks);
 

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "base/util/assert.h"
+#include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
 #include "storage/state/registry.h"
 #include "storage/table/kept_keys.h"
@@ -26,11 +27,18 @@ std::vector<MovedEdge> moved_edges_of(std::vector<table::EdgeMove> moves) {
   return edges;
 }
 
+void finish_footprint(PreparedChange& change, const table::Image& image) {
+  const BatchContext& context = change.batch.context;
+  if (manifest::is_of_refresh(change.batch.scope.name)) return;
+  table::finish_footprint(change.built, image, context.principal, context.purpose.value_or(""));
+}
+
 Result<bool> prepare_inline(PreparedChange& change, const table::Image& image, env::Random& random,
                             const InlineBudget& budget) {
   if (!change.built.moved.empty()) change.revision.moved_edges.clear();  // of an earlier build
   BRAID_ASSIGN(change.built, change.build(image));
   if (!change.built.moved.empty()) change.revision.moved_edges = moved_edges_of(change.built.moved);
+  finish_footprint(change, image);
   change.encoded = {};
   change.changes_section = {};
   if (change.built.changes.row_count() > budget.rows_max) return false;

@@ -81,6 +81,8 @@ struct PreparedChange {
   Token token;
   /// What `token.based_on` was, once that has moved on over changes that left this one alone.
   std::optional<Position> built_on;
+  /// If set, the change relies on the absence of footprints on its branch after this position.
+  std::optional<Position> writes_seen;
   /// Terminal precondition on the branch's effective head.
   std::optional<CommitId> if_commit;
   /// A change without effect leaves a receipt only if the client chose the key.
@@ -149,6 +151,9 @@ struct Outcome {
   std::uint32_t attempts = 1;
 };
 
+/// Adds the footprint to the marks of a change that was built. prepare_inline() calls it.
+void finish_footprint(PreparedChange& change, const table::Image& image);
+
 /// Builds on `image`: fills `built`. If that is within the inline budget, also encodes and hashes
 /// it (encoded, changes_section) and returns true; else those are empty. After an error of the
 /// build, the change is what it was.
@@ -194,6 +199,8 @@ inline void note_untouched(PreparedChange& change, Position position) {
 
 /// The member of a `read_set_changed` error if the schema of the branch has changed.
 inline constexpr const char* kSchemaMember = "schema";
+/// The same if a footprint has come after PreparedChange::writes_seen.
+inline constexpr const char* kWritesMember = "footprints";
 
 /// `read_set_changed` {member, expected, actual}: others wrote what the change relied on, by
 /// `actual`.

@@ -9,6 +9,13 @@
 #include "txn/commit/group_decision.h"
 
 namespace braid::commit {
+namespace {
+
+bool is_reviewed_merge(const DomainRequest& request) {
+  return request.domain == kReviewDomain && request.operation == "merge";
+}
+
+}  // namespace
 
 std::string protection_key(BranchIncarnation branch) {
   std::string key;
@@ -49,13 +56,26 @@ Status GroupDecision::check_protection(BranchIncarnation branch, bool is_deletio
   return check_unprotected(domain_state().view(), last(), *found, is_deletion);
 }
 
+std::vector<table::Mark> GroupDecision::idle_marks(const PreparedChange& change) {
+  std::vector<table::Mark> marks;
+  std::ranges::copy_if(change.built.marks, std::back_inserter(marks), table::is_kept_when_idle);
+  if (marks.empty() || !has_branch(change) ||
+      (std::ranges::none_of(change.operations, is_reviewed_merge) &&
+       !check_protection(change.token.branch, false)))
+    return {};
+  const std::optional<manifest::CommitRef>& head = branch_of(change).head;
+  for (table::Mark& mark : marks) {
+    if (mark.kind == table::MarkKind::kFootprint && !mark.origin)
+      table::append_idle_after(mark.detail, head ? head->position : Position{});
+  }
+  return marks;
+}
+
 Status GroupDecision::check_protection(const PreparedChange& change, bool is_commit) {  // C28
   if (const auto& merge = change.revision.merge) {
     BRAID_TRY(check_protection(merge->deleted, true));
-    const auto is_review = [](const DomainRequest& request) {
-      return request.domain == kReviewDomain && request.operation == "merge";
-    };
-    if (std::ranges::any_of(change.operations, is_review)) return Unit{};  // the domain checks it
+    // The domain checks a reviewed merge.
+    if (std::ranges::any_of(change.operations, is_reviewed_merge)) return Unit{};
   }
   const bool prepares = is_multi_graph_step(change) && !is_step_under_hold(change);
   if (!is_commit && !prepares && !raises_fence(change.batch, branch_of(change))) return Unit{};

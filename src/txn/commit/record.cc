@@ -346,8 +346,7 @@ Result<bool> changes_rows(const log::Record& record) {
 
 Result<CommitRecord> decode_commit(const log::Record& record, const GraphId& graph) {
   BRAID_ASSIGN(std::vector<SectionTag> tags, commit_sections(record));
-  if (has_section(record, SectionTag::bound) && has_section(record, SectionTag::marks))
-    tags.push_back(SectionTag::marks);
+  if (has_section(record, SectionTag::marks)) tags.push_back(SectionTag::marks);
   if (has_section(record, SectionTag::returned)) tags.push_back(SectionTag::returned);
   BRAID_TRY(expect_tags(record, tags));
   CommitRecord commit;

@@ -44,7 +44,7 @@ TEST(CommitRecord, EachTypeHasItsSectionsInTheirOrder) {
   EXPECT_EQ(records[1].type, 2);
   EXPECT_EQ(tags_of(records[1]), (std::vector<std::uint16_t>{1, 2, 3, 4, 5}));
   EXPECT_EQ(records[2].type, 3);
-  EXPECT_EQ(tags_of(records[2]), (std::vector<std::uint16_t>{1, 4}));
+  EXPECT_EQ(tags_of(records[2]), (std::vector<std::uint16_t>{1, 4, 23}));
 }
 
 // C1

@@ -88,6 +88,8 @@ Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, con
       advance_merge(heads, *revision->merge, record.position, writes);
     }
   }
+  if (!commit.meta)
+    table::append_mark_effects(commit.marks, {commit.batch.scope.branch, record.position}, writes);
   if (!advance_fence(heads.branches, commit.batch))
     return does_not_follow(record.position, "fence");
   if (!commit.transaction) return out;

@@ -74,7 +74,7 @@ TEST(Key, OfAChangeWithoutEffectLeavesAReceiptAndNoVersion) {
   EXPECT_EQ(again->receipt, nothing->receipt);
 }
 
-TEST(Key, ThatNobodyChoseLeavesNothingWithoutEffect) {
+TEST(Key, ThatNobodyChoseLeavesOnlyAFootprintWithoutEffect) {
   Bench bench;
   ASSERT_TRUE(bench.load({aged("a", 1)}).ok());
   const auto nothing = bench.load({aged("a", 1)});
@@ -82,7 +82,7 @@ TEST(Key, ThatNobodyChoseLeavesNothingWithoutEffect) {
   ASSERT_TRUE(nothing.ok());
   EXPECT_FALSE(nothing->receipt.commit.has_value());
   EXPECT_EQ(nothing->receipt.version, Version{1});
-  EXPECT_EQ(bench.log().tail().last, Position{2});
+  EXPECT_EQ(bench.log().tail().last, Position{3});
 }
 
 TEST(Key, OfARefusedChangeIsNotUsedUp) {
@@ -188,7 +188,7 @@ TEST(Footprint, SecondAttemptMayFindNothingLeftToDo) {
   ASSERT_TRUE(answer.ok());
   EXPECT_EQ(answer->attempts, 2U);
   EXPECT_FALSE(answer->receipt.commit.has_value());
-  EXPECT_EQ(bench.log().tail().last, Position{2});
+  EXPECT_EQ(bench.log().tail().last, Position{3});  // the record of what it found
 }
 
 TEST(Footprint, TouchedChangeThatCannotBePreparedAgainIsRefused) {

@@ -212,8 +212,8 @@ Result<std::vector<MergeFacts>> AncestryIndex::merges_in(const CommitSpan& span)
 }
 
 Result<std::vector<table::Mark>> AncestryIndex::marks(MarkKind kind, TableId table,
-                                                      std::uint64_t row,
-                                                      const CommitSpan& span) const {
+                                                      std::uint64_t row, const CommitSpan& span,
+                                                      std::size_t commits_max) const {
   std::vector<table::Mark> found;
   if (span.after >= span.up_to) return found;
   const std::string prefix = table::mark_version_prefix(table, span.branch, kind, row);
@@ -223,7 +223,7 @@ Result<std::vector<table::Mark>> AncestryIndex::marks(MarkKind kind, TableId tab
     status = entry ? store_.step_row() : Status(entry.error());
     if (!status || entry->front().place.position <= span.after) return false;
     std::ranges::move(*entry, std::back_inserter(found));
-    return true;
+    return --commits_max > 0;
   };
   BRAID_TRY(view_.scan(prefix + state::version_suffix(span.up_to), prefix, add));
   BRAID_TRY(std::move(status));

@@ -89,8 +89,10 @@ class AncestryIndex {
   Result<std::vector<MergeFacts>> merges_in(const CommitSpan& span) const;
 
   /// The marks for one row, or for the whole commit, that the commits of a span have. Newest first.
+  /// It stops after those of `commits_max` commits.
   Result<std::vector<table::Mark>> marks(table::MarkKind kind, TableId table, std::uint64_t row,
-                                         const CommitSpan& span) const;
+                                         const CommitSpan& span,
+                                         std::size_t commits_max = SIZE_MAX) const;
   /// Visits the marks whose keys begin with `prefix`.
   Status scan(const std::string& prefix, const std::function<void(table::Mark&&)>& visit) const;
   /// Whether any commit of the branch has a mark of this kind in the table.

@@ -13,6 +13,7 @@
 #include "base/value/value_codec.h"
 #include "storage/schema/evolution.h"
 #include "storage/table/schemaless_row.h"
+#include "txn/history/finders.h"
 #include "txn/history/history.h"
 #include "txn/history/shown_rows.h"
 
@@ -389,7 +390,18 @@ Status RowTracer::follow(Trail trail, std::vector<Trail>& trails) {
 
 Result<std::vector<BlamedValue>> RowTracer::blame(schema::TypeRef type, const std::string& id) {
   BRAID_ASSIGN(RowVersion version, current(type, id));
-  return blame(std::move(version));
+  BRAID_ASSIGN(std::vector<BlamedValue> values, blame(std::move(version)));
+  if (finders_ == nullptr) {
+    const manifest::Branch* const branch = root_.branch(image_.branch());
+    if (branch != nullptr && branch->head == head_) {
+      finders_ = std::make_shared<Finders>(store_, root_, *branch, true);
+    } else {
+      BRAID_ASSIGN(const CommitView past, view_of(store_, root_, head_));
+      finders_ = std::make_shared<Finders>(store_, root_, past.branch, false);
+    }
+  }
+  BRAID_TRY(finders_->add(type, id, values));
+  return values;
 }
 
 Status RowTracer::add_origins(schema::TypeRef type, const std::string& id,

@@ -32,7 +32,11 @@ struct BlamedValue {
   /// Null unless a committed merge brought the value in.
   TracedCommit merge = nullptr;
   bool is_complete = true;
+  /// PropertyBlame::finders. The id is zero for a write that made no commit.
+  std::vector<TracedCommit> finders = {};
 };
+
+class Finders;
 
 struct ValueChange {
   /// Of the row. Absent if the earlier version has expired; `before` is then unknown.
@@ -96,6 +100,8 @@ class RowTracer {
   Revision merged_;
   std::map<Position, std::shared_ptr<const Step>> steps_;
   std::function<Origins(Position)> read_origins_;
+  /// Null until the first blame.
+  std::shared_ptr<Finders> finders_;
 };
 
 }  // namespace braid::history

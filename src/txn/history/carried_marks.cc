@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <set>
-#include <string>
 #include <utility>
 
 #include "storage/schema/evolution.h"
@@ -12,6 +11,7 @@
 #include "txn/commit/committed_rows.h"
 #include "txn/history/edge_moves.h"
 #include "txn/history/history.h"
+#include "txn/history/reach.h"
 #include "txn/history/side_marks.h"
 
 namespace braid::history {
@@ -37,8 +37,7 @@ class MarkCarrier {
   }
 
   CarriedMarks take() && {
-    CarriedMarks carried{std::move(marks_).take(), lists_deletions_, has_undo_,
-                         std::move(refreshes_)};
+    CarriedMarks carried{std::move(marks_).take(), lists_deletions_, std::move(of_commits_)};
     carried.marks.insert(carried.marks.end(), plain_deletions_.begin(), plain_deletions_.end());
     return carried;
   }
@@ -53,9 +52,11 @@ class MarkCarrier {
     const schema::Schema& schema = root_.catalogs->schema_at(links.meta.catalog);
     const bool is_merge = read.commit.transaction && read.commit.transaction->revision.merge;
     for (const table::Mark& mark : read.commit.marks) {
-      has_undo_ = has_undo_ || mark.kind == table::MarkKind::kOmitted;
+      if (mark.kind == table::MarkKind::kOmitted)
+        of_commits_.push_back(brought_omission(mark, place));
+      if (mark.kind == table::MarkKind::kBroughtUndo) of_commits_.push_back(mark);
       if (mark.kind == table::MarkKind::kRefreshed && !is_merge)
-        refreshes_.push_back({.kind = mark.kind, .origin = place, .detail = mark.detail});
+        of_commits_.push_back({.kind = mark.kind, .origin = place, .detail = mark.detail});
     }
     if (commit::is_reduced(read.record, state::SectionTag::marks) ||
         (is_merge && read.commit.marks.empty())) {
@@ -81,7 +82,9 @@ class MarkCarrier {
   }
 
   Status add(table::Mark mark, CommitPlace place) {
-    if (mark.table == TableId{} || mark.kind == table::MarkKind::kJoined) return Unit{};
+    if (mark.table == TableId{} || mark.kind == table::MarkKind::kJoined ||
+        mark.kind >= table::MarkKind::kOverruled)
+      return Unit{};
     if (!mark.origin) mark.origin = place;
     BRAID_ASSIGN(const bool is_known, index_.contains(target_, mark.origin));
     if (is_known) return Unit{};
@@ -175,8 +178,7 @@ class MarkCarrier {
   /// Of rows that the source lacks.
   std::vector<table::Mark> plain_deletions_;
   bool lists_deletions_ = true;
-  bool has_undo_ = false;
-  std::vector<table::Mark> refreshes_;
+  std::vector<table::Mark> of_commits_;
 };
 
 }  // namespace

@@ -19,10 +19,8 @@ struct CarriedMarks {
   std::vector<table::Mark> marks;
   /// MergeFacts::lists_deletions.
   bool lists_deletions = true;
-  /// One of the commits is an undo.
-  bool has_undo = false;
-  /// The marks of the refreshes among them.
-  std::vector<table::Mark> refreshes = {};
+  /// The marks without a table for the refreshes and undos among them.
+  std::vector<table::Mark> of_commits = {};
 };
 
 /// `rows` are those of the source; null if it has expired.

@@ -3,8 +3,6 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
-#include <utility>
 
 #include "txn/commit/marks_record.h"
 #include "txn/commit/record.h"

@@ -19,6 +19,7 @@
 #include "txn/history/branches.h"
 #include "txn/history/feed.h"
 #include "txn/history/shown_rows.h"
+#include "txn/history/source_trace.h"
 #include "txn/history/stored_totals.h"
 #include "txn/history/visible_domains.h"
 #include "txn/history/visible_history.h"
@@ -259,6 +260,7 @@ CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCom
   info.authored_ms = meta.authored_ms;
   info.committed_ms = meta.committed_ms;
   if (store.rows != nullptr) return info;
+  info.sources = traced_sources(batch.context.trace_id.value_or(""));
   info.content_hash = hex_of(meta.content_hash);
   // A schema change may store rows again, to index them, but changes none.
   if (info.surface == "schema apply") return info;

@@ -173,6 +173,7 @@ Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) 
     return found && *found;
   };
   const UnreadGaps unread(parts_.roots.held());
+  Position shared;
   for (const auto& [key, layers] : root.layers->tables()) {
     gaps = unread.of(key, *layers);
     if (gaps.empty()) continue;
@@ -182,6 +183,14 @@ Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) 
     BRAID_ASSIGN(const std::uint64_t marks,
                  erase_if(state::mark_prefix(key.first, key.second), is_dead));
     report.entries_erased += count + marks;
+    if (key.second == manifest::kMainIncarnation && gaps.front().after == Position{})
+      shared = std::max(shared, gaps.front().until);
+  }
+  gaps = {{{}, shared}};
+  for (const table::MarkKind kind : {table::MarkKind::kFootprint, table::MarkKind::kIdle}) {
+    BRAID_ASSIGN(const std::uint64_t marks,
+                 erase_if(table::mark_kind_prefix({}, manifest::kMainIncarnation, kind), is_dead));
+    report.entries_erased += marks;
   }
   BRAID_TRY(looked);
   // On a full disk the state store is in memory, and its files are still those of before.

@@ -155,11 +155,13 @@ Status RecordReducer::reduce_marks(log::Record& record, manifest::CommitMeta met
       std::ranges::find(record.sections, state::number_of(SectionTag::marks), &log::Section::tag);
   if (section == record.sections.end() || section->reduced) return Unit{};
   BRAID_ASSIGN(std::vector<table::Mark> marks, commit::marks_of(record));
-  const auto marked =
-      std::ranges::find_if(marks, [](const auto& mark) { return mark.table != TableId{}; });
-  if (marked == marks.end()) return Unit{};
-  if (meta.tables.empty()) meta.tables.push_back({marked->table});
-  if (needs_rows(meta, record.position)) {
+  if (std::ranges::none_of(marks, commit::is_expiring)) return Unit{};
+  const auto has_rows = [&](const Retention::View& view) {
+    return view.reads(meta.branch, record.position) &&
+           view.gap_of(meta.branch, record.position) == nullptr;
+  };
+  if (needs_rows(meta, record.position) ||
+      (meta.tables.empty() && std::ranges::any_of(retention_.views, has_rows))) {
     hold_rows(meta, record.position, out);
     return Unit{};
   }
@@ -307,6 +309,12 @@ Result<Reduction> RecordReducer::reduce(log::Record& record) const {
     BRAID_ASSIGN(const manifest::CommitMeta meta, manifest::decode_commit_meta(*bound));
     BRAID_TRY(reduce_rows(record, meta, out));
     BRAID_TRY(reduce_marks(record, meta, out));
+  } else if (record.section(state::number_of(SectionTag::marks)) != nullptr &&
+             record.section(state::number_of(SectionTag::receipt)) != nullptr) {
+    BRAID_ASSIGN(const commit::MutationBatch batch, commit::batch_of(record, store_.graph));
+    manifest::CommitMeta idle;
+    idle.branch = batch.scope.branch;
+    BRAID_TRY(reduce_marks(record, idle, out));
   }
   const bool confirms = record.type == state::number_of(state::RecordType::intent_confirmed);
   for (log::Section& section : record.sections) {

@@ -205,8 +205,8 @@ Status BulkMerge::choose_adopted_files() {
   return Unit{};
 }
 
-Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts,
-                                                const std::function<Status(Draft&)>& correct) {
+Result<std::optional<Deadlock>> BulkMerge::plan(
+    Conflicts& conflicts, const std::function<Result<std::optional<Deadlock>>(Draft&)>& resolve) {
   ChangeCheck check(rows_, draft_, &new_holders_);
   for (const TypeSlot& slot : merged_.slots) {
     if (!slot.merged) continue;
@@ -219,8 +219,7 @@ Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts,
   }
   BRAID_TRY(progress_.begin("checking constraints"));
   BRAID_TRY(cross_check(rows_, writes_of(kOurs), writes_of(kTheirs), draft_));
-  BRAID_TRY(correct(draft_));
-  BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft_, tables_, conflicts));
+  BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve(draft_));
   BRAID_TRY(choose_adopted_files());
   return deadlock;
 }

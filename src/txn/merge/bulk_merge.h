@@ -37,10 +37,10 @@ class BulkMerge {
   BulkMerge(Token, history::Store store, const MergeInputs& inputs, MergedSchema merged,
             const Conflicts& conflicts, ProgressFunction report);
 
-  /// Reports all conflicts, and resolves them as resolve_violations() does, after `correct` has
-  /// changed the merged rows. Call it once, first.
-  Result<std::optional<Deadlock>> plan(Conflicts& conflicts,
-                                       const std::function<Status(Draft&)>& correct);
+  /// Reports the conflicts of rows, and then calls `resolve` with a draft that has the rows that
+  /// may break a constraint. Call it once, first.
+  Result<std::optional<Deadlock>> plan(
+      Conflicts& conflicts, const std::function<Result<std::optional<Deadlock>>(Draft&)>& resolve);
 
   struct SourceFile {
     const table::Pin* pin = nullptr;

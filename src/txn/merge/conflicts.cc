@@ -15,6 +15,7 @@
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
 #include "storage/schema/named_declaration.h"
+#include "txn/merge/merge_rules.h"
 
 namespace braid {
 
@@ -29,6 +30,7 @@ const char* name_of(MergeConflict::Kind kind) {
     case Kind::kCardinalityViolation: return "cardinality_violation";
     case Kind::kValueConstraintViolation: return "value_constraint_violation";
     case Kind::kSchemaConflict: return "schema_conflict";
+    case Kind::kStale: return "stale";
   }
   return "";
 }
@@ -40,38 +42,6 @@ constexpr std::size_t kDescribedConflictsMax = 10'000;
 
 std::uint64_t number_of_conflict(const std::string& id) {
   return base::parse_number<std::uint64_t>(id, 16).value_or(0);
-}
-
-bool is_below_zero(const Value& value) {
-  return std::visit(
-      [](const auto& held) {
-        if constexpr (std::is_signed_v<std::decay_t<decltype(held)>>) {
-          return held < 0;
-        } else {
-          return false;
-        }
-      },
-      value.variant());
-}
-
-bool has_turned_negative(const CombinedProperty::Example& row) {
-  return is_below_zero(row.result) && !is_below_zero(row.ours) && !is_below_zero(row.theirs);
-}
-
-std::string negative_sum_warning(const CombinedProperty& sum, std::uint64_t rows,
-                                 const CombinedProperty::Example& first) {
-  const auto text = [](const Value& number) {
-    std::string out;
-    columnar::append_json(out, number);
-    return out;
-  };
-  return fmt::format(
-      "the merge rule sum makes {}.{} negative in {} {}{} (base {}, ours {}, theirs {}, result "
-      "{}), because both sides subtracted from it; if that is wrong, correct the value, and forbid "
-      "it with @range or a check of the target",
-      sum.type, sum.property, rows == 1 ? "the row" : fmt::format("{} rows,", rows),
-      rows == 1 ? "" : "such as ", first.row, text(first.base), text(first.ours),
-      text(first.theirs), text(first.result));
 }
 
 }  // namespace
@@ -89,6 +59,8 @@ MergeConflict Conflicts::resolved(MergeConflict conflict) const {
   using Choice = ConflictResolution::Choice;
   if (const auto found = given_->find(conflict.id); found != given_->end()) {
     conflict.resolution = found->second;
+  } else if (conflict.kind == MergeConflict::Kind::kStale) {
+    if (keeps_both_) conflict.resolution = {conflict.id, Choice::kBoth};
   } else if (strategy_ == MergeStrategy::kOurs || strategy_ == MergeStrategy::kTheirs) {
     conflict.resolution = {conflict.id,
                            strategy_ == MergeStrategy::kOurs ? Choice::kOurs : Choice::kTheirs};
@@ -97,9 +69,12 @@ MergeConflict Conflicts::resolved(MergeConflict conflict) const {
 }
 
 std::uint64_t memory_of(const MergeConflict& conflict) {
-  return sizeof(conflict) + conflict.row.size() + conflict.message.size() +
-         base::memory_of(conflict.base) + base::memory_of(conflict.ours) +
-         base::memory_of(conflict.theirs);
+  std::uint64_t bytes = sizeof(conflict);
+  for (const auto* const texts : {&conflict.ours_takes_back, &conflict.theirs_takes_back}) {
+    for (const std::string& text : *texts) bytes += sizeof(std::string) + text.size();
+  }
+  return bytes + conflict.row.size() + conflict.message.size() + base::memory_of(conflict.base) +
+         base::memory_of(conflict.ours) + base::memory_of(conflict.theirs);
 }
 
 bool Conflicts::is_decided_by_strategy(const MergeConflict& conflict) const {
@@ -114,6 +89,8 @@ std::uint64_t Conflicts::listed_bytes_max() const {
 }
 
 void Conflicts::add(MergeConflict conflict, std::optional<TableId> table) {
+  may_keep_node_ = may_keep_node_ || (conflict.kind != MergeConflict::Kind::kDivergentUpdate &&
+                                      conflict.kind != MergeConflict::Kind::kDivergentInsert);
   auto known = index_by_id_.find(conflict.id);
   if (known == index_by_id_.end()) {
     const std::uint64_t bytes = memory_of(conflict);
@@ -176,12 +153,8 @@ std::optional<ConflictResolution> Conflicts::report(MergeConflict conflict,
 void Conflicts::add_combined(CombinedProperty subject, CombinedProperty::Example example) {
   constexpr std::size_t kExamplesMax = 5;
   const std::tuple key(subject.is_edge, subject.type, subject.property, subject.rule);
-  Combined& combined = combined_[key];
-  CombinedProperty& total = combined.property;
+  CombinedProperty& total = combined_[key];
   if (total.rows == 0) total = std::move(subject);
-  if (total.rule == schema::word_of(schema::MergeRule::sum) && has_turned_negative(example) &&
-      ++combined.negative_rows == 1)
-    combined.first_negative = example;
   if (++total.rows > kExamplesMax) return;
   new_bytes_ += sizeof(total) + sizeof(example) + 4 * base::memory_of(example.result);
   total.examples.push_back(std::move(example));
@@ -191,14 +164,7 @@ void Conflicts::finish(MergeResult& result) && {
   if (unlisted_ids_) count_unlisted();
   result.unlisted_conflicts = unlisted_count_;
   result.conflicts = std::move(all_);
-  for (auto& [key, each] : combined_) {
-    if (each.negative_rows > 0) {
-      result.warnings.push_back(
-          base::note("negative_sum",
-                     negative_sum_warning(each.property, each.negative_rows, each.first_negative)));
-    }
-    result.combined.push_back(std::move(each.property));
-  }
+  for (auto& [key, each] : combined_) result.combined.push_back(std::move(each));
 }
 
 bool Conflicts::are_all_resolved() const {

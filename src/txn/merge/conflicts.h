@@ -39,6 +39,9 @@ class Conflicts {
   /// Sizes the list for write::working_bytes(), if that is less than the process allows.
   void limit_memory(std::uint64_t working_bytes) { working_bytes_ = working_bytes; }
 
+  /// Makes it resolve the stale conflicts with kBoth.
+  void keep_both() { keeps_both_ = true; }
+
   /// Gives the conflict its id and, if there is one, its resolution.
   MergeConflict resolved(MergeConflict conflict) const;
   /// Replaces an earlier conflict with the same id. `table` is that of the result, if it is about
@@ -60,20 +63,15 @@ class Conflicts {
   const Resolutions& resolutions() const { return *given_; }
   /// True if no conflict was reported, whether it is listed or only counted.
   bool empty() const { return all_.empty(); }
+  /// False if no conflict was about the existence of a row.
+  bool may_keep_node() const { return may_keep_node_; }
   bool are_all_resolved() const;
   /// The memory of the conflicts that were added since the last call.
   std::uint64_t take_new_bytes() { return std::exchange(new_bytes_, 0); }
-  /// Moves the conflicts and the combined values to the result, and adds its warnings.
+  /// Moves the conflicts and the combined values to the result.
   void finish(MergeResult& result) &&;
 
  private:
-  struct Combined {
-    CombinedProperty property;
-    /// The sums that are negative although no input is, and the first of them.
-    std::uint64_t negative_rows = 0;
-    CombinedProperty::Example first_negative = {};
-  };
-
   bool is_decided_by_strategy(const MergeConflict& conflict) const;
   std::uint64_t listed_bytes_max() const;
   /// Frees half of the memory of the list, which `unlisted_ids_` may then use.
@@ -84,11 +82,13 @@ class Conflicts {
 
   MergeStrategy strategy_;
   bool is_replay_;
+  bool keeps_both_ = false;
+  bool may_keep_node_ = false;
   const Resolutions* given_;
   std::vector<MergeConflict> all_;
   std::map<std::string, std::size_t> index_by_id_;
   std::map<std::size_t, TableId> tables_;
-  std::map<std::tuple<bool, std::string, std::string, std::string>, Combined> combined_;
+  std::map<std::tuple<bool, std::string, std::string, std::string>, CombinedProperty> combined_;
   std::uint64_t working_bytes_ = UINT64_MAX;
   std::uint64_t listed_bytes_ = 0;
   /// Set once the list is shortened. A conflict may be reported twice, so its id is kept as a

@@ -162,6 +162,20 @@ Result<Draft::Row*> Draft::row(TableId table, const std::string& id) {
   return enter(table, id, std::move(stored));
 }
 
+Result<MaybeRow> Draft::peek(TableId table, const std::string& id) {
+  const Rows& known = tables_[table];
+  if (const auto found = known.find(id); found != known.end()) return found->second.after;
+  if (merged_ != nullptr) return merged_->row(table, id);
+  if (!is_stored(table)) return MaybeRow();
+  BRAID_ASSIGN(auto stored, stored_.row(table, id));
+  if (!stored) return MaybeRow();
+  const schema::RecordType& type = *table::type_of(schema_, table);
+  table::RowImage row =
+      table::convert_row(std::move(stored->row), *table::type_of(stored_.schema(), table), type);
+  schema::fill_defaults(type, row.values);
+  return MaybeRow(std::move(row));
+}
+
 Result<bool> Draft::exists(TableId table, const std::string& id) {
   const Rows& known = tables_[table];
   if (const auto found = known.find(id); found != known.end())

@@ -63,6 +63,8 @@ class Draft {
   /// Makes hold() fail once the draft is full.
   void limit_memory(std::uint64_t bytes) { bytes_max_ = bytes; }
   bool is_full() const { return memory_.bytes() > bytes_max_; }
+  /// The row of the result, without loading it. It is not noted as read.
+  Result<std::optional<table::RowImage>> peek(TableId table, const std::string& id);
   /// Whether the row exists in the result, without loading it.
   Result<bool> exists(TableId table, const std::string& id);
   /// The stored edges at a node, whatever the draft does to them.

@@ -31,8 +31,7 @@ Status foresee_plan(const WriteOptions& options, const MergeResult& plan) {
        {"conflicts", std::move(conflicts)},
        {"combined", std::move(combined)},
        {"joined", plan.duplicates.count},
-       {"warnings", std::uint64_t{plan.warnings.size()}},
-       {"complete", plan.undo && plan.undo->is_complete}}));
+       {"warnings", std::uint64_t{plan.warnings.size()}}}));
 }
 
 Status foresee_schema(const WriteOptions& options, std::span<const SchemaChange> changes) {

@@ -2,8 +2,6 @@
 #include "txn/merge/hidden_changes.h"
 
 #include <algorithm>
-#include <map>
-#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -73,6 +71,8 @@ class HiddenChanges {
       : sides_(sides), table_(table), side_(side), draft_(draft), conflicts_(conflicts) {}
 
   Status run() {
+    BRAID_TRY(resolve_asserted_rows());
+    if (!sides_.history.is_merge()) return Unit{};
     BRAID_TRY(resolve_absorbing_rows());
     if (!table_.type().is_edge)
       return table_.type()->is_keyed() ? Unit{} : resolve_returned_nodes();
@@ -106,6 +106,58 @@ class HiddenChanges {
     BRAID_ASSIGN(Draft::Row* const row, draft_.row(table_.type()->id, id));
     row->after = rows[winner];
     return winner;
+  }
+
+  /// False if the footprints of the target show that it has deleted no row that theirs found.
+  Result<bool> may_have_lost_rows(const SideFootprints& source) const {
+    const TableId table = table_.type()->id;
+    BRAID_ASSIGN(const bool lacks_footprints,
+                 sides_.history.is_merge()
+                     ? sides_.marks_of(kOurs).has_commit_with(table::MarkKind::kConfirmed)
+                     : Result<bool>(false));
+    BRAID_ASSIGN(const SideFootprints* const target, sides_.footprints(kOurs));
+    if (lacks_footprints || !target->has_row_with(table, table::RowUse::kDeleted))
+      return lacks_footprints;
+    const auto is_deleted = [&](std::uint64_t row) {
+      return std::ranges::any_of(target->of_row(table, row), [](const auto& entry) {
+        return entry.use->has(table::RowUse::kDeleted);
+      });
+    };
+    for (const RecordedWrite& write : source.writes()) {
+      for (const table::UsedRows& group : write.footprint.rows) {
+        if (group.table == table && group.use.has(table::RowUse::kAsserted) &&
+            (group.rows.empty() || std::ranges::any_of(group.rows, is_deleted)))
+          return true;
+      }
+    }
+    return false;
+  }
+
+  Status resolve_asserted_rows() {
+    const TableId table = table_.type()->id;
+    BRAID_ASSIGN(const SideFootprints* const own, sides_.footprints(side_));
+    if (!own->has_row_with(table, table::RowUse::kAsserted)) return Unit{};
+    BRAID_ASSIGN(const bool may_have,
+                 side_ == kOurs ? Result<bool>(true) : may_have_lost_rows(*own));
+    if (!may_have) return Unit{};
+    const auto asserts = [](const auto& entry) { return entry.use->has(table::RowUse::kAsserted); };
+    BRAID_ASSIGN(history::IdMerge ids, sides_.candidates(table_, opposite(side_)));
+    return visit_ids(draft_.store(), ids, [&](const std::string& id) -> Status {
+      if (std::ranges::none_of(own->of_row(table, sides_.hash_of(id)), asserts)) return Unit{};
+      BRAID_ASSIGN(const Sides<MaybeRow> rows, table_.rows(id));
+      if (!rows[kBase] || rows[opposite(side_)] || rows[side_] != rows[kBase]) return Unit{};
+      // If both have deleted it, the side's row is a replacement (replacements.h).
+      BRAID_ASSIGN(const bool is_recreated, sides_.has_recreated(table_, side_, id));
+      BRAID_ASSIGN(const bool is_kept, draft_.exists(table, id));
+      // A join only changes an id.
+      BRAID_ASSIGN(const auto joins,
+                   sides_.reach(side_).index().marks(
+                       table::MarkKind::kJoined, table_.slot().types[kBase]->id, sides_.hash_of(id),
+                       {manifest::kMainIncarnation, {}, table::kNoLimit}));
+      if (!is_kept && joins.empty() && !(is_recreated && table_.type().is_edge))
+        BRAID_TRY(resolve(id, rows, "asserted the row", "deleted it"));
+      return Unit{};
+    });
   }
 
   Status resolve_absorbing_rows() {

@@ -7,6 +7,7 @@
 //   * A row took the place of another one on one side, and the other side deleted it.
 //   * A side moved an edge whose key has an endpoint, which gave it a new id. The other side
 //     deleted the edge, and would get it back.
+//   * A side asserted a row that it had already, and the other side deleted it.
 // Threads: one.
 #pragma once
 

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/table/commit_footprint.h"
 #include "txn/history/branches.h"
 #include "txn/history/diff.h"
 #include "txn/merge/conflicts.h"
@@ -77,10 +78,13 @@ struct RowFacts {
   Sides<std::string> confirmed = {};
   /// For each side, whether it is unknown what it set.
   Sides<bool> may_confirm_all = {};
+  /// The cells that both sides have computed from their earlier values, sorted.
+  std::vector<table::CellName> computed = {};
   friend bool operator==(const RowFacts&, const RowFacts&) = default;
 };
-/// By the table of the result and the id.
-using RowFactMap = std::map<std::pair<TableId, std::string>, RowFacts>;
+/// A row, by the table of the result and its id.
+using RowId = std::pair<TableId, std::string>;
+using RowFactMap = std::map<RowId, RowFacts>;
 
 struct MergeInputs {
   BaseVersions bases;
@@ -100,6 +104,20 @@ struct MergeInputs {
 inline TableId end_table(const schema::Schema& types, schema::TypeRef edges, state::Direction end) {
   return end == state::Direction::kOut ? types.from_type(*edges.edge()).id
                                        : types.to_type(*edges.edge()).id;
+}
+
+inline constexpr std::array kEdgeEnds{state::Direction::kOut, state::Direction::kIn};
+constexpr state::Direction opposite(state::Direction end) {
+  return end == state::Direction::kOut ? state::Direction::kIn : state::Direction::kOut;
+}
+inline const std::string& node_at(const table::RowImage& edge, state::Direction end) {
+  return end == state::Direction::kOut ? edge.src : edge.dst;
+}
+/// The source and the target of an edge.
+inline std::array<RowId, 2> ends_of(const schema::Schema& types, schema::TypeRef edges,
+                                    const table::RowImage& edge) {
+  return {RowId{end_table(types, edges, state::Direction::kOut), edge.src},
+          RowId{end_table(types, edges, state::Direction::kIn), edge.dst}};
 }
 
 /// Calls `visit(id)` for each id that is left, until it fails.

@@ -13,6 +13,7 @@
 #include "txn/history/carried_marks.h"
 #include "txn/history/earlier_marks.h"
 #include "txn/merge/bulk_writer.h"
+#include "txn/merge/later_writes.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/three_way.h"
 #include "txn/merge/virtual_base.h"
@@ -30,6 +31,21 @@ Result<bool> is_own_head(const history::Store& store, const manifest::CommitRef&
                          const history::Revision& head) {
   BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, source.position));
   return links.is_fast_forward && links.parents.back() == head;
+}
+
+/// Whether the source has a footprint that the target lacks.
+Result<bool> has_own_writes(const history::Store& store, const history::CommitView& target,
+                            const manifest::Branch& source) {
+  const history::AncestryIndex index(store, *target.root);
+  const history::Reach ours(index, target.branch);
+  bool has_any = false;
+  const auto visit = [&](const table::Mark& mark) -> Status {
+    BRAID_ASSIGN(const table::CommitFootprint footprint, table::decode_footprint(mark.detail));
+    has_any = has_any || (footprint.idle_after && !footprint.empty());
+    return Unit{};
+  };
+  BRAID_TRY(history::Reach(index, source).visit_footprints(&ours, {}, visit));
+  return has_any;
 }
 
 Error base_error(const Error& error) {
@@ -74,8 +90,9 @@ Result<MergePlan> completed(MergePlan plan, const history::Revision& base,
 class MergedHeads {
  public:
   MergedHeads(const history::Store& store, const history::CommitView& ours,
-              const history::CommitView& theirs)
-      : ours_(ours),
+              const history::CommitView& theirs, const manifest::Branch& source)
+      : source_(source),
+        ours_(ours),
         theirs_(theirs),
         lineages_{{{}, history::lineage_of(ours.branch), history::lineage_of(theirs.branch)}},
         index_(store, *ours.root),
@@ -84,7 +101,8 @@ class MergedHeads {
         bases_(index_, changes_, has_sum_rule(ours_.schema()) || has_sum_rule(theirs_.schema())) {}
 
   Result<MergePlan> plan(const std::vector<manifest::CommitRef>& bases, const Decisions& decisions,
-                         const PlanContext& context) {
+                         const PlanContext& context, FindCorrection find_correction,
+                         bool has_commits) {
     BRAID_ASSIGN(std::vector<table::Mark> marks, index_.first_marks());
     Result<BaseVersions> opened = bases_.open(bases);
     if (!opened) return base_error(opened.error());
@@ -97,13 +115,12 @@ class MergedHeads {
     BRAID_ASSIGN(inputs.bases, bases_.merge(joined_));
     BRAID_ASSIGN(inputs.ours, joined_.rename(ours_, kOurs));
     BRAID_ASSIGN(inputs.theirs, joined_.rename(theirs_, kTheirs));
-    BRAID_ASSIGN(const undo::OvertakenRows overtaken,
-                 undo::find_overtaken_rows(index_.store(), commits, history));
+    BRAID_ASSIGN(const RowCorrection correction, find_correction(index_.store(), commits, history));
     BRAID_ASSIGN(ThreeWayResult merged,
-                 three_way({std::move(inputs), changes_, history, &joined_, &overtaken}, decisions,
+                 three_way({std::move(inputs), changes_, history, &joined_, &correction}, decisions,
                            context));
     // Only a plan that will be committed has a lock.
-    if (merged.plan.commit && context.lock != nullptr) {
+    if (merged.plan.commit && context.lock != nullptr && has_commits) {
       BRAID_TRY(append_merge_marks(merged, marks));
       std::ranges::move(marks, std::back_inserter(merged.plan.commit->marks));
     }
@@ -113,6 +130,8 @@ class MergedHeads {
  private:
   Result<SideHistory> history_of(const MergeInputs& commits, const PlanContext& context) const {
     SideHistory history;
+    history.writes[kOurs].emplace(index_, ours_.commits().front()->branch);
+    history.writes[kTheirs].emplace(index_, source_);
     BRAID_ASSIGN(history.is_large, begin_if_large(index_.store(), commits, context));
     std::vector<history::Lineage> bases;
     for (const MergeInput* const base : commits.bases)
@@ -135,8 +154,7 @@ class MergedHeads {
       mark.table = table->second;
       marks.push_back(std::move(mark));
     }
-    std::ranges::move(carried.refreshes, std::back_inserter(marks));
-    if (carried.has_undo) marks.push_back({.kind = table::MarkKind::kBroughtUndo});
+    std::ranges::move(carried.of_commits, std::back_inserter(marks));
     BRAID_ASSIGN(auto brought, index_.brought_by(source, target));
     std::ranges::move(brought, std::back_inserter(marks));
     marks.push_back(
@@ -148,6 +166,7 @@ class MergedHeads {
     return Unit{};
   }
 
+  manifest::Branch source_;
   CommitInput ours_;
   CommitInput theirs_;
   Sides<history::Lineage> lineages_;
@@ -189,8 +208,9 @@ Result<std::vector<table::Mark>> replay_marks(const history::Store& store,
 }  // namespace
 
 Result<MergePlan> plan_merge_of(const history::Store& store, const history::CommitView& target,
-                                const history::Revision& source, const Decisions& decisions,
-                                const PlanContext& context) {
+                                const history::Revision& source, const manifest::Branch* branch,
+                                const Decisions& decisions, const PlanContext& context,
+                                FindCorrection find_correction) {
   const manifest::Root& root = *target.root;
   // A source that has expired may have been merged already.
   const Result<history::CommitView> theirs = history::view_of(store, root, source);
@@ -202,14 +222,29 @@ Result<MergePlan> plan_merge_of(const history::Store& store, const history::Comm
   if (source && !is_up_to_date && base == target.branch.head) {
     BRAID_ASSIGN(is_up_to_date, is_own_head(store, *source, base));
   }
-  if (is_up_to_date)
+  if (branch == nullptr && theirs) branch = &theirs->branch;
+  BRAID_ASSIGN(const bool has_writes, is_up_to_date&& theirs
+                                          ? has_own_writes(store, target, *branch)
+                                          : Result<bool>(!is_up_to_date));
+  if (!has_writes)
     return MergePlan{{.base = id_of_revision(base), .source = id_of_revision(source)},
                      PlannedCommit{}};
   if (!theirs) return theirs.error();
-  const auto heads = std::make_shared<MergedHeads>(store, target, *theirs);
-  BRAID_ASSIGN(MergePlan plan, heads->plan(bases, decisions, context));
+  const auto heads = std::make_shared<MergedHeads>(store, target, *theirs, *branch);
+  BRAID_ASSIGN(MergePlan plan,
+               heads->plan(bases, decisions, context, find_correction, !is_up_to_date));
   BRAID_ASSIGN(plan, completed(std::move(plan), base, *theirs, context));
   if (!plan.commit) return plan;
+  plan.commit->fits_writes = std::bind_front(
+      &LaterWrites::leave_plan_intact,
+      std::make_shared<LaterWrites>(store, target, *branch, theirs->image.schema()));
+  if (is_up_to_date) {  // the source has only idle writes, so this is one too unless it restores
+                        // rows
+    if (plan.result.changes.empty()) plan.result.outcome = MergeResult::Outcome::kAlreadyUpToDate;
+    plan.commit->marks.push_back(
+        {.kind = table::MarkKind::kFootprint, .detail = encode(table::CommitFootprint())});
+    return plan;
+  }
   if (base == target.branch.head) plan.result.outcome = MergeResult::Outcome::kFastForward;
   if (plan.commit->bulk != nullptr) plan.commit->bases = heads;
   plan.commit->merge = commit::MergeSource{theirs->branch, base, {}};

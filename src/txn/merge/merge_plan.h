@@ -4,7 +4,10 @@
 // Threads: any.
 #pragma once
 
+#include <functional>
 #include <optional>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "braid/merge.h"
@@ -14,6 +17,7 @@
 #include "txn/merge/conflicts.h"
 #include "txn/merge/revision_commit.h"
 #include "txn/merge/revision_lock.h"
+#include "txn/merge/row_facts.h"
 
 namespace braid::merge {
 
@@ -39,15 +43,28 @@ struct Decisions {
   MergeStrategy strategy = MergeStrategy::kFail;
   /// Outlives the call; may be null.
   const Resolutions* resolutions = nullptr;
-  /// A node that only the other side deleted, and that a resolution keeps, gets this side's edges.
-  std::optional<Side> restores_edges = {};
+  /// MergeOptions::keep_both and MergeOptions::is_repeatable.
+  bool keeps_both = false;
+  bool is_repeatable = false;
+  /// The change is that of a refresh, whose edges follow from foreign keys.
+  bool is_refresh = false;
 };
 
+/// Rows whose merge the three recorded versions cannot decide.
+struct RowCorrection {
+  std::vector<std::pair<TableId, std::string>> rows = {};
+  /// Sets them in the merged draft. It is empty if there are no such rows.
+  std::function<Status(const CorrectedSides&, bool has_joins, Draft&, Conflicts&)> apply = {};
+};
+using FindCorrection = Result<RowCorrection> (*)(const history::Store&, const MergeInputs& commits,
+                                                 const SideHistory&);
+
 /// Merges `source` into `target`, the head of a branch. PlannedCommit::merge is absent if there is
-/// nothing to merge. `store` outlives the plan.
+/// nothing to merge. `store` outlives the plan. `branch` is the source's, or null for a revision.
 Result<MergePlan> plan_merge_of(const history::Store& store, const history::CommitView& target,
-                                const history::Revision& source, const Decisions& decisions,
-                                const PlanContext& context);
+                                const history::Revision& source, const manifest::Branch* branch,
+                                const Decisions& decisions, const PlanContext& context,
+                                FindCorrection find_correction);
 
 /// Applies the change from `from` to `to` to the head of a branch, as a revert or cherry-pick does.
 /// Only the merge rule `sum` applies: `greatest` would cancel a revert. `replay` names the commit

@@ -68,19 +68,6 @@ std::optional<Value> union_of_lists(const Value& base, const Value& ours, const 
 }
 
 /// Null is 0.
-template <class Number>
-Number number_in(const Value& value) {
-  return std::visit(
-      [](const auto& held) -> Number {
-        if constexpr (std::is_arithmetic_v<std::decay_t<decltype(held)>>) {
-          return static_cast<Number>(held);
-        } else {
-          return 0;
-        }
-      },
-      value.variant());
-}
-
 template <class Integer>
 std::optional<Value> if_in_range(temporal::Wide number) {
   if (number < std::numeric_limits<Integer>::min() || number > std::numeric_limits<Integer>::max())

@@ -20,6 +20,19 @@ bool has_sum_rule(const schema::RecordType& type);
 bool has_sum_rule(const schema::Schema& schema);
 
 bool is_number(const Value& value);
+/// 0 for a value that is no number.
+template <class Number>
+Number number_in(const Value& value) {
+  return std::visit(
+      [](const auto& held) -> Number {
+        if constexpr (std::is_arithmetic_v<std::decay_t<decltype(held)>>) {
+          return static_cast<Number>(held);
+        } else {
+          return 0;
+        }
+      },
+      value.variant());
+}
 
 /// Nullopt if the values do not fit the rule. Exchanging ours and theirs changes nothing.
 std::optional<Value> apply_rule(schema::MergeRule rule, const Value& base, const Value& ours,

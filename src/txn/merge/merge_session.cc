@@ -4,9 +4,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/references.h"
 #include "base/value/document.h"
 #include "base/value/fields.h"
+#include "txn/commit/conditions.h"
 #include "txn/domain/merge/merge_domain.h"
+#include "txn/write/write_operation.h"
 
 namespace braid::merge {
 namespace {
@@ -14,10 +17,16 @@ namespace {
 using Choice = ConflictResolution::Choice;
 
 constexpr std::string_view kActorUndoPrefix = "revert actor ";
+constexpr std::string_view kPurposeUndoPrefix = "revert purpose ";
+constexpr std::string_view kRefreshPrefix = "refresh ";
 
 ReplayKind replay_kind_of(std::string_view text) {
   if (text.starts_with(kActorUndoPrefix))
     return {Undo::Kind::kActor, std::string(text.substr(kActorUndoPrefix.size()))};
+  if (text.starts_with(kPurposeUndoPrefix))
+    return {Undo::Kind::kPurpose, std::string(text.substr(kPurposeUndoPrefix.size()))};
+  if (text.starts_with(kRefreshPrefix))
+    return {.refreshed = std::string(text.substr(kRefreshPrefix.size()))};
   if (text == "cherry-pick") return {};
   return {text == "revert" ? Undo::Kind::kCommit : Undo::Kind::kVersion};
 }
@@ -39,7 +48,8 @@ Value stored_resolution(const history::CommitView& target, const Value& value) {
   return Blob{columnar::encode_document(*document)};
 }
 
-// A resolution is stored under its conflict's id as "ours", "theirs", or stored_resolution().
+// A resolution is stored under its conflict's id as "ours", "theirs", "both", or
+// stored_resolution().
 Value::Object session_fields(const history::CommitView& target, const MergeSession& session) {
   Value::Object fields =
       columnar::make_fields({{"source", session.source}, {"delete_source", session.delete_source}});
@@ -48,6 +58,8 @@ Value::Object session_fields(const history::CommitView& target, const MergeSessi
     fields.names.push_back(id);
     if (resolution.choice == Choice::kValue) {
       fields.values.push_back(stored_resolution(target, resolution.value));
+    } else if (resolution.choice == Choice::kBoth) {
+      fields.values.emplace_back("both");
     } else {
       fields.values.emplace_back(resolution.choice == Choice::kOurs ? "ours" : "theirs");
     }
@@ -58,8 +70,10 @@ Value::Object session_fields(const history::CommitView& target, const MergeSessi
 }  // namespace
 
 std::string ReplayKind::text() const {
+  if (refreshed) return std::string(kRefreshPrefix) + *refreshed;
   if (!undo) return "cherry-pick";
   if (*undo == Undo::Kind::kActor) return std::string(kActorUndoPrefix) + principal;
+  if (*undo == Undo::Kind::kPurpose) return std::string(kPurposeUndoPrefix) + principal;
   return *undo == Undo::Kind::kCommit ? "revert" : "revert to";
 }
 
@@ -83,6 +97,8 @@ Result<std::optional<MergeSession>> find_session(const history::CommitView& targ
     } else if (const Blob* const encoded = stored.as<Blob>()) {
       BRAID_ASSIGN(Value document, columnar::decode_document(encoded->bytes));
       session.resolutions[id] = {id, Choice::kValue, std::move(document)};
+    } else if (stored == Value("both")) {
+      session.resolutions[id] = {id, Choice::kBoth};
     } else {
       session.resolutions[id] = {id, stored == Value("theirs") ? Choice::kTheirs : Choice::kOurs};
     }
@@ -98,6 +114,33 @@ DomainRequest remove_session(const history::CommitView& target, const MergeSessi
   Value::Object fields = session_fields(target, session);
   for (Value& value : fields.values) value = Value();
   return domain::set_merge_state(target.branch.incarnation, std::move(fields));
+}
+
+/// Commits a change to the session. It is idempotent, so it takes no key of the caller.
+Status write_session(const write::Gateway& gateway, const history::CommitView& target,
+                     const DomainRequest& operation, const WriteOptions& options) {
+  WriteOptions native;
+  native.actor = options.actor;
+  native.purpose = options.purpose;
+  native.fence = options.fence;
+  native.caller = options.caller;
+  BRAID_ASSIGN(const commit::MutationBatch batch,
+               gateway.make_batch(gateway.method(), target.branch, native));
+  BRAID_TRY(commit::check_fence(batch, target.branch));
+  BRAID_TRY(write::commit_operations(gateway, {&operation, 1}, native));
+  return Unit{};
+}
+
+Error other_is_pending(const MergeSession& pending, const WriteOptions& options) {
+  const std::string kind = pending.replay ? pending.replay->text() : "";
+  const std::string what = kind.substr(0, kind.find(' '));
+  return Error(ErrorCode::already_exists,
+               pending.replay ? "a manual " + what + " is pending on this branch"
+                              : "a manual merge of another source is pending on this branch")
+      .with("branch", options.branch)
+      .with("source", pending.source)
+      .with("remedy", pending.replay ? "finish it, or <@branch abort|abort it>"_refs
+                                     : "finish that merge, or <@branch abort|abort it>"_refs);
 }
 
 }  // namespace braid::merge

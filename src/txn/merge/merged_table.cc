@@ -35,8 +35,10 @@ Value member_value(const table::RowImage& row, const schema::Member& member) {
 
 }  // namespace
 
+TableCells::TableCells(schema::TypeRef type) : type_(type), cells_(typed_cells(type)) {}
+
 MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type, const MergeInputs& inputs)
-    : slot_(slot), type_(type), inputs_(inputs) {
+    : TableCells(type), slot_(slot), inputs_(inputs) {
   const auto columns_of = [&](const auto& index_of) {
     Columns columns(type->properties.size());
     for (const PropertySlot& property : slot.properties) {
@@ -61,7 +63,6 @@ MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type, const Merge
   }
   // With one side alone, nothing can be in dispute.
   if (bases_.size() > 1 && (!slot.types[kOurs] || !slot.types[kTheirs])) bases_.resize(1);
-  cells_ = typed_cells(type);
 }
 
 bool MergedTable::is_widened_base(const Value& value, const columnar::PropertyType& from,
@@ -233,7 +234,7 @@ std::set<std::string> MergedTable::names_of(const std::string& property) const {
   return names;
 }
 
-std::string MergedTable::type_name(const Sides<std::optional<table::RowImage>>& rows) const {
+std::string TableCells::type_name(const Sides<std::optional<table::RowImage>>& rows) const {
   for (const std::optional<table::RowImage>& row : rows) {
     if (row) return table::shown_type_name(*type_.record, *row);
   }
@@ -256,7 +257,7 @@ std::string MergedTable::pair_note() const {
   return {};
 }
 
-Value MergedTable::row_value(const std::optional<table::RowImage>& row) const {
+Value TableCells::row_value(const std::optional<table::RowImage>& row) const {
   if (!row) return {};
   Value::Object object = type_->is_schemaless ? table::schemaless_properties(*row)
                                               : history::object_of(row->values, *type_.record);
@@ -274,7 +275,7 @@ Value MergedTable::row_value(const std::optional<table::RowImage>& row) const {
   return object;
 }
 
-Value MergedTable::cell_value(const std::optional<table::RowImage>& row, const Cell& cell) const {
+Value TableCells::cell_value(const std::optional<table::RowImage>& row, const Cell& cell) const {
   if (!row) return {};
   if (!cell.empty() && cell.front().kind == MemberKind::label)
     return cell_value(row, Cell(cell.begin() + 1, cell.end()));
@@ -287,7 +288,7 @@ Value MergedTable::cell_value(const std::optional<table::RowImage>& row, const C
   return object;
 }
 
-std::string MergedTable::cell_name(const Cell& cell) const {
+std::string TableCells::cell_name(const Cell& cell) const {
   std::string names;
   for (const schema::Member& member : cell)
     names += (names.empty() ? "" : ", ") + member_name(*type_.record, member);

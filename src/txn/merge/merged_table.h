@@ -23,14 +23,44 @@ struct BaseRow {
   std::vector<std::optional<table::RowImage>> rivals = {};
 };
 
-class MergedTable {
+/// What the merge of one row needs to know about its table.
+class TableCells {
+ public:
+  /// The type outlives this.
+  explicit TableCells(schema::TypeRef type);
+  virtual ~TableCells() = default;
+
+  schema::TypeRef type() const { return type_; }
+  const std::vector<Cell>& cells() const { return cells_; }
+  /// The names that a property of the result has in the inputs.
+  virtual std::set<std::string> names_of(const std::string& property) const { return {property}; }
+  /// Whether the plan of a side gives the nodes of this label the ids of their keys.
+  virtual bool has_planned_key(Side /*side*/, const std::string& /*label*/) const { return false; }
+
+  /// For a conflict: the type's name, or the labels or edge type of the first side with the row.
+  std::string type_name(const Sides<std::optional<table::RowImage>>& rows) const;
+  /// " (Person -> Post)" if the edge type has several tables, in which an id may repeat.
+  virtual std::string pair_note() const { return {}; }
+  /// For a conflict: the whole row as an object, or null.
+  Value row_value(const std::optional<table::RowImage>& row) const;
+  /// The value of one member, or an object of several; null without a row.
+  Value cell_value(const std::optional<table::RowImage>& row, const Cell& cell) const;
+  /// The members' names, separated by commas.
+  std::string cell_name(const Cell& cell) const;
+
+ protected:
+  schema::TypeRef type_;
+
+ private:
+  std::vector<Cell> cells_;
+};
+
+class MergedTable final : public TableCells {
  public:
   /// The slot, the type and the inputs outlive this.
   MergedTable(const TypeSlot& slot, schema::TypeRef type, const MergeInputs& inputs);
 
-  schema::TypeRef type() const { return type_; }
   const TypeSlot& slot() const { return slot_; }
-  const std::vector<Cell>& cells() const { return cells_; }
   /// Whether the result continues our table, so that our stored rows are rows of it.
   bool continues_ours() const;
   /// Whether our stored rows lack values that the result takes from our side or from the base,
@@ -60,21 +90,9 @@ class MergedTable {
   Result<bool> may_be_changed(Side side, const std::string& id) const;
   /// Null if the marks say nothing about the row.
   const RowFacts* facts(const std::string& id) const;
-  /// The names that a property of the result has in the inputs.
-  std::set<std::string> names_of(const std::string& property) const;
-
-  /// Whether the plan of a side gives the nodes of this label the ids of their keys.
-  bool has_planned_key(Side side, const std::string& label) const;
-  /// For a conflict: the type's name, or the labels or edge type of the first side with the row.
-  std::string type_name(const Sides<std::optional<table::RowImage>>& rows) const;
-  /// " (Person -> Post)" if the edge type has several tables, in which an id may repeat.
-  std::string pair_note() const;
-  /// For a conflict: the whole row as an object, or null.
-  Value row_value(const std::optional<table::RowImage>& row) const;
-  /// The value of one member, or an object of several; null without a row.
-  Value cell_value(const std::optional<table::RowImage>& row, const Cell& cell) const;
-  /// The members' names, separated by commas.
-  std::string cell_name(const Cell& cell) const;
+  std::set<std::string> names_of(const std::string& property) const override;
+  bool has_planned_key(Side side, const std::string& label) const override;
+  std::string pair_note() const override;
 
  private:
   /// By property of the result: its index in the type of one input.
@@ -98,13 +116,11 @@ class MergedTable {
   void share_undisputed(std::vector<MaybeRow>& versions) const;
 
   const TypeSlot& slot_;
-  schema::TypeRef type_;
   const MergeInputs& inputs_;
   Sides<Columns> columns_;
   /// The columns with PropertySlot::is_disputed.
   std::vector<std::size_t> disputed_;
   std::vector<BaseTable> bases_;
-  std::vector<Cell> cells_;
 };
 
 /// Whether the row has the cell as the base has it. If both sides inserted the row, a property that

@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// A node that was deleted with its edges may return or stay by a resolution. In a refresh its
-// foreign keys do so with it, so it also needs their edges. Threads: one.
+// A node that one side deleted with its edges may stay by a resolution. It then keeps those edges.
+// Layer: merge. Threads: one.
 #pragma once
+
+#include <set>
 
 #include "txn/merge/row_facts.h"
 
 namespace braid::merge {
 
-/// Gives each such node the edges that it has on the winning side, unless the other endpoint stays
-/// deleted. The draft has the merged rows, under the strategy that prefers `winner`.
-Status restore_edges(const CorrectedSides& sides, Side winner, Draft& draft);
+/// Gives each such node of the draft the edges that the other side has, unless their other endpoint
+/// stays deleted. It skips the nodes in `done`, and adds the others. Returns whether it has added
+/// an edge. `is_refresh`: an edge follows from a foreign key of its source, which theirs may
+/// change.
+Result<bool> restore_edges(const CorrectedSides& sides, bool is_refresh, Draft& draft,
+                           std::set<RowId>& done);
 
 }  // namespace braid::merge

@@ -7,9 +7,10 @@
 #include "storage/schema/evolution.h"
 #include "storage/schema/vector_models.h"
 #include "txn/commit/conditions.h"
+#include "txn/history/ancestry_index.h"
 #include "txn/merge/bulk_writer.h"
-#include "txn/merge/migration.h"
 #include "txn/merge/request_endings.h"
+#include "txn/merge/stored_result.h"
 #include "txn/write/callers_function.h"
 #include "txn/write/rehearsal.h"
 #include "txn/write/sorted_uniques.h"
@@ -41,6 +42,35 @@ Status relock(const write::Writer& writer, RevisionLock* lock, const commit::Pre
   return commit::read_set_changed(change, "merge base", head.root->position);
 }
 
+/// Checks the plan against the footprints that have reached the branch since
+/// PreparedChange::writes_seen, and advances that. Returns whether there were any.
+Result<bool> check_later_writes(const write::Writer& writer, commit::PreparedChange& change,
+                                const PlannedCommit& planned) {
+  if (!change.writes_seen) return false;
+  BRAID_ASSIGN(const history::CommitView head, present_head(writer, change));
+  const history::CommitSpan later{change.token.branch, *change.writes_seen, head.root->position};
+  BRAID_ASSIGN(const auto found, history::AncestryIndex(writer.store(), *head.root)
+                                     .marks(table::MarkKind::kFootprint, {}, 0, later, 1));
+  const bool has_any =
+      !found.empty() || (head.branch.head && head.branch.head->position > later.after);
+  BRAID_ASSIGN(const bool fits, has_any ? planned.fits_writes(head) : Result<bool>(true));
+  if (!fits) return commit::read_set_changed(change, commit::kWritesMember, later.up_to);
+  change.writes_seen = later.up_to;
+  return has_any;
+}
+
+/// The same for the last time. If others write to the branch, the result holds them back.
+Result<std::unique_ptr<commit::Sequencer::Barrier>> hold_later_writes(
+    const write::Gateway& gateway, commit::PreparedChange& change, const PlannedCommit& planned) {
+  std::unique_ptr<commit::Sequencer::Barrier> barrier;
+  BRAID_ASSIGN(const bool is_busy, check_later_writes(gateway.writer(), change, planned));
+  if (!is_busy && !(change.writes_seen && change.intent)) return barrier;
+  barrier = gateway->hold(change, {.is_whole_branch = true});
+  if (barrier == nullptr) return commit::Sequencer::why_given_up(change);
+  BRAID_TRY(check_later_writes(gateway.writer(), change, planned));
+  return barrier;
+}
+
 /// Validates a bulk merge against the commits after `validated`, and advances that to the head.
 Status validate_to_head(const write::Writer& writer, commit::PreparedChange& change,
                         BulkMerge& bulk, history::CommitView& validated) {
@@ -50,6 +80,23 @@ Status validate_to_head(const write::Writer& writer, commit::PreparedChange& cha
   commit::note_untouched(change, head.root->position);
   validated = std::move(head);
   return Unit{};
+}
+
+/// A merge repeats the footprints of its source, and a migration changes no value by intent.
+bool has_own_footprint(const PlannedCommit& planned) {
+  return !planned.merge && (planned.migration == nullptr || planned.catalog == nullptr);
+}
+
+/// For a change that is prepared already. Its files count as changes of any row.
+void add_marks(const write::Writer& writer, const PlannedCommit& planned,
+               const history::CommitView& target, commit::PreparedChange& change) {
+  using table::RowUse;
+  change.built.marks = planned.marks;
+  if (!has_own_footprint(planned)) return;
+  change.built.uses = table::FootprintBuilder(writer.hash_salt());
+  for (const table::Pin& pin : change.pins)
+    change.built.uses.add_any_row(pin.table, {RowUse::kChangedAll | RowUse::kDeleted});
+  commit::finish_footprint(change, target.image);
 }
 
 /// Moves the files into the change, with their unique entries.
@@ -67,8 +114,11 @@ Status prepare_files(const write::Writer& writer, const history::Store& store,
 }
 
 Result<commit::Outcome> commit_migration(const write::Gateway& gateway,
-                                         commit::PreparedChange& change, Migration& migration,
-                                         table::Footprint reads) {
+                                         commit::PreparedChange& change,
+                                         const PlannedCommit& planned,
+                                         const history::CommitView& target, table::Footprint reads,
+                                         RevisionLock* lock) {
+  StreamedRows& migration = *planned.migration;
   const write::Writer& writer = gateway.writer();
   if (gateway.is_rehearsing()) {
     BRAID_ASSIGN(const FinishedRows counted, migration.count());
@@ -80,8 +130,12 @@ Result<commit::Outcome> commit_migration(const write::Gateway& gateway,
   if (answered) return *std::move(answered);
   BRAID_TRY(present_head(writer, change));
   BRAID_ASSIGN(WrittenMerge written, migration.write_files(writer, staged.id()));
-  BRAID_TRY(prepare_files(writer, migration.store(), change.catalog, written, change));
+  BRAID_TRY(prepare_files(writer, migration.store(), migration.catalog(), written, change));
   change.built.footprint = std::move(reads);
+  add_marks(writer, planned, target, change);
+  BRAID_TRY(relock(writer, lock, change, planned));
+  change.intent = commit::IntentHolder{staged.id()};
+  BRAID_ASSIGN(const auto barrier, hold_later_writes(gateway, change, planned));
   return staged.commit(change);
 }
 
@@ -91,7 +145,7 @@ Result<commit::Outcome> rehearse_bulk(const write::Gateway& gateway, commit::Pre
   BRAID_ASSIGN(std::vector<TypeChange> totals, count_merge(*planned.bulk));
   const table::RowCounts counts = write::counts_of(totals);
   BRAID_TRY(gateway.rehearsal()->foresee(write::facts_of(counts)));
-  if (planned.totals != nullptr) *planned.totals = std::move(totals);
+  if (planned.result != nullptr) planned.result->changes = std::move(totals);
   return write::rehearse_counted(gateway, change, counts);
 }
 
@@ -112,7 +166,7 @@ Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::Prepa
   BRAID_ASSIGN(WrittenMerge written, write_merge(bulk, writer, staged.id()));
   if (write::Rehearsal* const rehearsal = gateway.rehearsal())
     BRAID_TRY(rehearsal->foresee(write::facts_of(write::counts_of(written.rows.totals))));
-  if (planned.totals != nullptr) *planned.totals = std::move(written.rows.totals);
+  if (planned.result != nullptr) planned.result->changes = std::move(written.rows.totals);
   change.revision.moved_edges = std::move(written.rows.moved_edges);
   if (written.pins.empty()) {
     change.build = [&](const table::Image&) -> Result<table::BuiltChanges> {
@@ -124,14 +178,16 @@ Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::Prepa
     BRAID_TRY(prepare_files(writer, bulk.store(), bulk.catalog(), written, change));
   }
   change.built.footprint.tables = bulk.tables_read();
-  change.built.marks = planned.marks;
+  add_marks(writer, planned, target, change);
   history::CommitView validated = target;
   for (int i = 0; i < kValidationsBeforeBarrier; ++i) {
     if (i + 1 == kValidationsBeforeBarrier) BRAID_TRY(relock(writer, lock, change, planned));
     BRAID_TRY(validate_to_head(writer, change, bulk, validated));
+    BRAID_TRY(check_later_writes(writer, change, planned));
   }
-  const auto barrier = gateway->hold(change);
+  const auto barrier = gateway->hold(change, {.is_whole_branch = change.writes_seen.has_value()});
   if (barrier == nullptr) return commit::Sequencer::why_given_up(change);
+  BRAID_TRY(check_later_writes(writer, change, planned));
   BRAID_TRY(validate_to_head(writer, change, bulk, validated));
   return staged.commit(change);
 }
@@ -148,23 +204,36 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
   }
   planned.operations.insert(planned.operations.begin(), requested.begin(), requested.end());
   change.operations = planned.operations;
+  if (planned.trace) change.batch.context.trace_id = planned.trace;
   change.newest_catalog = target.root->catalogs->newest();
   if (planned.catalog != nullptr)
     BRAID_TRY(write::set_catalog(change, *planned.catalog, *target.version().catalog));
+  if (planned.result != nullptr && change.key_is_callers) {
+    std::string stored = stored_result(gateway.writer().store(), *planned.result,
+                                       planned.merge && planned.merge->fork.head);
+    if (!stored.empty()) {
+      change.returned = commit::make_section(state::SectionTag::returned, std::move(stored),
+                                             gateway.writer().env().random);
+    }
+  }
+  if (planned.fits_writes && !gateway.is_rehearsing()) change.writes_seen = target.root->position;
   change.revision.merge = planned.merge;
   change.revision.joined = std::move(planned.joined);
   if (planned.bulk != nullptr && gateway.is_rehearsing())
     return rehearse_bulk(gateway, change, planned);
   if (planned.bulk != nullptr) return commit_bulk(gateway, change, planned, target, lock);
-  BRAID_TRY(relock(gateway.writer(), lock, change, planned));
   if (planned.migration != nullptr) {
     table::Footprint reads{{}, planned.migration->tables_read()};
     reads.add(std::move(planned.rows.built.footprint));
     if (!planned.migration->fits(gateway.writer().options().inline_budget))
-      return commit_migration(gateway, change, *planned.migration, std::move(reads));
+      return commit_migration(gateway, change, planned, target, std::move(reads), lock);
     BRAID_ASSIGN(planned.rows, planned.migration->build());
     planned.rows.built.footprint = std::move(reads);
   }
+  BRAID_TRY(relock(gateway.writer(), lock, change, planned));
+  BRAID_ASSIGN(const auto barrier, hold_later_writes(gateway, change, planned));
+  if (has_own_footprint(planned))
+    planned.rows.built.uses = table::FootprintBuilder(gateway.writer().hash_salt());
   change.revision.moved_edges = std::move(planned.rows.moved_edges);
   planned.rows.built.marks = std::move(planned.marks);
   // Called once: with kRefused the sequencer does not build again.
@@ -274,6 +343,7 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
       BRAID_TRY(append_closes(gateway, *root, *deleted, options, planned->operations));
     const Result<commit::Outcome> outcome =
         commit_plan(gateway, change, *planned, target, operations, lock);
+    if (outcome) writer.recorded_entries().forget_all();
     if (outcome && deleted != nullptr) close_late_requests(gateway, *deleted, options);
     if (outcome) return std::optional(write::to_receipt(*outcome, batch.idempotency_key));
     if (outcome.error().code() != ErrorCode::read_set_changed) return outcome.error();

@@ -10,15 +10,16 @@
 #include <span>
 #include <vector>
 
+#include "braid/merge.h"
 #include "txn/history/branches.h"
 #include "txn/merge/draft.h"
 #include "txn/merge/revision_lock.h"
+#include "txn/merge/streamed_rows.h"
 #include "txn/write/writer.h"
 
 namespace braid::merge {
 
 class BulkMerge;
-class Migration;
 
 struct PlannedCommit {
   FinishedRows rows = {};
@@ -30,16 +31,20 @@ struct PlannedCommit {
   std::vector<DomainRequest> operations = {};
   /// If the lock was released: whether the plan still fits the ancestry of the target's new head.
   std::function<Result<bool>(const history::CommitView& head)> fits_head = {};
-  /// Receives the totals of `bulk`.
-  std::vector<TypeChange>* totals = nullptr;
+  /// Whether it also fits the footprints of the writes that have reached the target since.
+  std::function<Result<bool>(const history::CommitView& head)> fits_writes = {};
+  /// It receives the totals of `bulk`, and is stored for a retry.
+  MergeResult* result = nullptr;
   /// Keeps alive the merge bases that `bulk` reads.
   std::shared_ptr<const void> bases = nullptr;
   /// The new schema is that of main, which a new branch would get too, so it needs no permission.
   bool inherits_schema = false;
   std::vector<commit::JoinedRow> joined = {};
   /// If set, it produces the rows at the commit, and `rows` has only further reads.
-  std::shared_ptr<Migration> migration = nullptr;
+  std::shared_ptr<StreamedRows> migration = nullptr;
   std::vector<table::Mark> marks = {};
+  /// The `trace_id` of its batch.
+  std::optional<std::string> trace = {};
 };
 
 /// Plans on the head of the target branch. Nullopt: nothing is to be written.

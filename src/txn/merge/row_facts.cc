@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/value/value_codec.h"
+#include "storage/table/row_hash.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/new_rows.h"
@@ -36,7 +37,14 @@ class FactFinder {
     if (type.is_schemaless && !table_.type().is_edge) {
       BRAID_ASSIGN(wants_ruled_, either_may_have(MarkKind::kRuled));
     }
-    if (!sides_.history.is_merge() || !is_shared(table_)) return wants_replays_ || wants_ruled_;
+    if (sides_.history.is_merge()) {
+      BRAID_ASSIGN(footprints_[kTheirs], sides_.footprints(kTheirs));
+      BRAID_ASSIGN(footprints_[kOurs], sides_.footprints(kOurs));
+      wants_uses_ =
+          !footprints_[kOurs]->writes().empty() || !footprints_[kTheirs]->writes().empty();
+    }
+    if (!sides_.history.is_merge() || !is_shared(table_))
+      return wants_replays_ || wants_ruled_ || wants_uses_;
     if (has_rule(type, schema::MergeRule::greatest)) {
       BRAID_ASSIGN(wants_confirmed_, either_may_have(MarkKind::kConfirmed));
       for (const Side side : {kOurs, kTheirs}) {
@@ -46,7 +54,7 @@ class FactFinder {
       find_times(type);
     }
     BRAID_ASSIGN(wants_deletions_, sides_.may_both_have_deleted(table_));
-    return wants_replays_ || wants_ruled_ || wants_confirmed_ || wants_deletions_ ||
+    return wants_uses_ || wants_replays_ || wants_ruled_ || wants_confirmed_ || wants_deletions_ ||
            wants_rewritten_[kOurs] || wants_rewritten_[kTheirs] || lacks_marks_ != Sides<bool>{};
   }
 
@@ -72,15 +80,52 @@ class FactFinder {
       }
     }
     BRAID_TRY(add_rewritten_values(id, facts));
+    if (wants_uses_) add_uses(id, facts);
     return facts;
   }
 
+  /// False if only footprints can give the row facts, and they do not.
+  bool may_have_facts(const std::string& id) const {
+    if (wants_replays_ || wants_ruled_ || wants_confirmed_ || wants_deletions_ ||
+        wants_rewritten_ != Sides<bool>{} || lacks_marks_ != Sides<bool>{})
+      return true;
+    RowFacts facts;
+    add_uses(id, facts);
+    return facts != RowFacts();
+  }
+
  private:
+  void add_uses(const std::string& id, RowFacts& facts) const {
+    Sides<table::RowUse> uses;
+    for (const Side side : {kOurs, kTheirs}) {
+      std::set<std::string> confirmed;
+      for (const auto& entry : footprints_[side]->of_row(table_.type()->id, sides_.hash_of(id))) {
+        confirmed.insert(confirmed_by(*entry.use, time_cells_));
+        table::RowUse computed;
+        for (const table::RowUse::Cell& cell : entry.use->cells) {
+          if (entry.use->has_computed(cell.name)) {
+            computed.add_cell(cell.name, table::RowUse::kUsed);
+          } else if (cell.is_blind() && !entry.is_for_any_row) {
+            computed.add_cell(cell.name, table::RowUse::kAssigned);
+          }
+        }
+        uses[side].add_later(computed);
+      }
+      for (const std::string& items : confirmed) facts.confirmed[side] += items;
+    }
+    for (const table::RowUse::Cell& cell : uses[kOurs].cells) {
+      if (cell.has(table::RowUse::kUsed) && uses[kTheirs].cell(cell.name).has(table::RowUse::kUsed))
+        facts.computed.push_back(cell.name);
+    }
+  }
+
   void find_times(const schema::RecordType& type) {
     for (const auto& rule : type.named) {
       if (!rule->is_greatest_rule()) continue;
-      for (const std::string& name : table_.names_of(rule->properties.front()))
+      for (const std::string& name : table_.names_of(rule->properties.front())) {
         times_.insert(table::confirmed_item(name));
+        time_cells_.insert(table::property_cell(name));
+      }
     }
   }
 
@@ -145,14 +190,10 @@ class FactFinder {
   Result<std::set<std::string>> ruled_items(Side side, const std::string& id,
                                             const std::set<std::string>& gained) const {
     BRAID_ASSIGN(const auto marks, sides_.marks(MarkKind::kRuled, table_, side, id));
-    std::set<std::string> items;
-    for (const table::Mark& mark : marks) {
-      for (std::size_t at = 0; at < mark.detail.size(); at += table::kRuledItemBytes) {
-        std::string item = mark.detail.substr(at, table::kRuledItemBytes);
-        if (std::ranges::any_of(gained, [&](const auto& label) { return item.starts_with(label); }))
-          items.insert(std::move(item));
-      }
-    }
+    std::set<std::string> items = table::ruled_items_in(marks);
+    std::erase_if(items, [&](const std::string& item) {
+      return std::ranges::none_of(gained, [&](const auto& each) { return item.starts_with(each); });
+    });
     return items;
   }
 
@@ -238,6 +279,9 @@ class FactFinder {
   Sides<bool> lacks_marks_ = {};
   /// The confirmed_item() of each property with a GREATEST rule.
   std::set<std::string> times_;
+  std::set<table::CellName> time_cells_;
+  bool wants_uses_ = false;
+  Sides<const SideFootprints*> footprints_ = {};
 };
 
 Status add_table_facts(const CorrectedSides& sides, const MergedTable& table, RowFactMap& all,
@@ -250,6 +294,7 @@ Status add_table_facts(const CorrectedSides& sides, const MergedTable& table, Ro
     BRAID_TRY(sides.changes.store().step_row());
     BRAID_ASSIGN(auto entry, ids.next());
     if (!entry) return Unit{};
+    if (!finder.may_have_facts(entry->first)) continue;
     BRAID_ASSIGN(const bool is_contested, table.may_be_changed(kOurs, entry->first));
     if (!is_contested) continue;
     BRAID_ASSIGN(RowFacts facts, finder.facts_of(entry->first));
@@ -265,6 +310,55 @@ Status add_table_facts(const CorrectedSides& sides, const MergedTable& table, Ro
 bool is_shared(const MergedTable& table) {
   const Sides<schema::TypeRef>& types = table.slot().types;
   return types[kBase] && types[kOurs] && types[kTheirs];
+}
+
+std::uint64_t CorrectedSides::salt() const {
+  if (cache.salt == 0) cache.salt = table::content_hash_salt(changes.store().graph);
+  return cache.salt;
+}
+
+const NamedTables& CorrectedSides::names() const {
+  if (cache.names.empty()) {
+    for (const auto& [id, table] : tables) cache.names.try_emplace(id, table);
+  }
+  return cache.names;
+}
+
+const history::Reach& CorrectedSides::reach(Side side) const {
+  const std::optional<history::Reach>& own = history.writes[side];
+  BRAID_ASSERT(own.has_value());
+  return *own;
+}
+
+Result<const SideFootprints*> CorrectedSides::footprints(Side side) const {
+  std::optional<SideFootprints>& known = cache.footprints[side];
+  if (known) return &*known;
+  BRAID_ASSIGN(SideFootprints read,
+               SideFootprints::read(reach(side), reach(opposite(side)), tables, side));
+  return &known.emplace(std::move(read));
+}
+
+Result<const std::string*> CorrectedSides::changed_id(Side side, TableId table,
+                                                      std::uint64_t row) const {
+  const auto [entry, is_new] = cache.ids.try_emplace({side, table});
+  auto& by_hash = entry->second;
+  if (is_new) {
+    history::Charge& memory = cache.memory ? *cache.memory : cache.memory.emplace(changes.store());
+    BRAID_ASSIGN(const SideFootprints* const own, footprints(side));
+    BRAID_ASSIGN(const SideFootprints* const other, footprints(opposite(side)));
+    const auto is_named = [](const SideFootprints::Entry& each) { return !each.is_for_any_row; };
+    BRAID_ASSIGN(history::IdMerge ids, candidates(tables.at(table), side));
+    BRAID_TRY(visit_ids(changes.store(), ids, [&](const std::string& id) -> Status {
+      const std::uint64_t hash = hash_of(id);
+      if (std::ranges::none_of(own->of_row(table, hash), is_named) &&
+          std::ranges::none_of(other->of_row(table, hash), is_named))
+        return Unit{};
+      by_hash.emplace(hash, id);
+      return memory.grow((3 * sizeof(std::string)) + id.size());
+    }));
+  }
+  const auto found = by_hash.find(row);
+  return found == by_hash.end() ? nullptr : &found->second;
 }
 
 Result<bool> CorrectedSides::may_have_deleted(const MergedTable& table, Side side) const {

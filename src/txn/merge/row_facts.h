@@ -5,10 +5,12 @@
 #pragma once
 
 #include <optional>
+#include <unordered_map>
 #include <vector>
 
 #include "txn/history/side_marks.h"
 #include "txn/merge/constraint_resolver.h"
+#include "txn/merge/side_footprints.h"
 
 namespace braid::merge {
 
@@ -16,6 +18,8 @@ namespace braid::merge {
 struct SideHistory {
   /// Of ours and theirs. A replay has only those of ours, without a base.
   Sides<std::optional<history::SideMarks>> marks = {};
+  /// Of ours and theirs, for every merge. A fast-forward has these, but no marks.
+  Sides<std::optional<history::Reach>> writes = {};
   /// Set for a revert or cherry-pick.
   std::optional<table::Replay> replay = {};
   /// Theirs wrote so much that it is cheaper to read the commits of ours than to look rows up.
@@ -30,6 +34,25 @@ struct CorrectedSides {
   const MergedTables& tables;
   const SideHistory& history;
   SideChanges& changes;
+  /// What the methods below have read.
+  struct Cache {
+    Sides<std::optional<SideFootprints>> footprints = {};
+    NamedTables names = {};
+    std::map<std::pair<Side, TableId>, std::unordered_map<std::uint64_t, std::string>> ids = {};
+    std::optional<history::Charge> memory = {};
+    std::uint64_t salt = 0;
+  };
+  mutable Cache cache = {};
+
+  std::uint64_t salt() const;
+  std::uint64_t hash_of(std::string_view id) const { return table::row_mark_hash(salt(), id); }
+  const NamedTables& names() const;
+  const NamedTable& names(TableId table) const { return names().at(table); }
+  // These two require that it is no replay.
+  const history::Reach& reach(Side side) const;
+  Result<const SideFootprints*> footprints(Side side) const;
+  /// The id with this hash among the rows that the side may have changed, or null.
+  Result<const std::string*> changed_id(Side side, TableId table, std::uint64_t row) const;
 
   Result<history::IdMerge> candidates(const MergedTable& table, Side side) const {
     return changes.candidates(inputs, side, table.slot().types[side]);

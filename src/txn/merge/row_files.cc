@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "txn/write/load_piece_builder.h"
 #include "txn/write/working_memory.h"
 
 namespace braid::merge {
@@ -50,7 +49,8 @@ RowFiles::RowFiles(const history::Store& store, const write::Writer* writer,
 
 Status RowFiles::append(table::RowChange change) {
   const bool is_removed = change.kind == table::ChangeKind::remove;
-  if (writer_ != nullptr && rows_++ % write::kRowsPerPoll == 0) BRAID_TRY(writer_->check_open());
+  constexpr std::uint64_t kRowsPerCheck = 4'096;
+  if (writer_ != nullptr && rows_++ % kRowsPerCheck == 0) BRAID_TRY(writer_->check_open());
   const table::RowImage& row = change.row;
   const std::uint64_t weight = memory_per_row_ + row.id.size() + row.src.size() + row.dst.size() +
                                memory_per_byte_ * stored_bytes_of(row.values);

@@ -15,27 +15,54 @@
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/merge_rules.h"
+#include "txn/merge/row_cells.h"
 #include "txn/merge/schemaless_columns.h"
 #include "txn/merge/vector_cells.h"
 
 namespace braid::merge {
 namespace {
 
+/// The language tags and datatypes of a node's RDF literals, by their properties.
+constexpr std::string_view kLiteralsProperty = "__rdf_multivalue_literals";
+
+/// Merges maps by their keys. Returns false for a conflict, and then leaves `merged` as it was.
+bool merge_members(const Value& base, const Value& ours, const Value& theirs, Value& merged) {
+  std::map<std::string, Sides<Value>> members;
+  for (const auto& [side, map] : {std::pair(kBase, &base), {kOurs, &ours}, {kTheirs, &theirs}}) {
+    const auto* const object = map->as<Value::Object>();
+    if (object == nullptr && !map->is_null()) return false;
+    for (std::size_t i = 0; object != nullptr && i < object->names.size(); ++i)
+      members[object->names[i]][side] = object->values[i];
+  }
+  Value::Object both;
+  for (auto& [name, values] : members) {
+    const Side side = values[kOurs] == values[kBase] ? kTheirs : kOurs;
+    if (values[opposite(side)] != values[kBase] && values[kOurs] != values[kTheirs]) return false;
+    if (values[side].is_null()) continue;
+    both.names.push_back(name);
+    both.values.push_back(std::move(values[side]));
+  }
+  merged = both.names.empty() ? Value() : Value(std::move(both));
+  return true;
+}
+
 class RowMerger {
  public:
-  RowMerger(const MergedTable& table, const std::string& id, Sides<MaybeRow> rows,
+  RowMerger(RowRules rules, const TableCells& table, const std::string& id, Sides<MaybeRow> rows,
             std::vector<MaybeRow> rivals, Conflicts& conflicts)
       : table_(table),
         id_(id),
         rows_(std::move(rows)),
         rivals_(std::move(rivals)),
         conflicts_(conflicts),
-        facts_(table.facts(id)) {}
+        facts_(rules.facts),
+        declaring_(rules.declaring) {}
 
   Result<MaybeRow> run() && {
     if (rivals_.empty() && rows_[kTheirs] == rows_[kBase]) return std::move(rows_[kOurs]);
     const bool are_equal = rows_[kTheirs] == rows_[kOurs];
-    if (are_equal && !has_number(rows_[kOurs])) return std::move(rows_[kOurs]);
+    if (are_equal && !has_number(rows_[kOurs]) && (facts_ == nullptr || !rows_[kOurs]))
+      return std::move(rows_[kOurs]);
     if (rivals_.empty() && rows_[kOurs] == rows_[kBase]) return std::move(rows_[kTheirs]);
     type_name_ = table_.type_name(rows_);
     if (!rows_[kOurs] || !rows_[kTheirs]) {
@@ -77,7 +104,7 @@ class RowMerger {
   Result<MaybeRow> merge_recreated() {
     const Resolutions none;
     Conflicts trial(MergeStrategy::kFail, none);
-    RowMerger by_cells(table_, id_, rows_, rivals_, trial);
+    RowMerger by_cells({facts_, declaring_}, table_, id_, rows_, rivals_, trial);
     by_cells.type_name_ = type_name_;
     BRAID_ASSIGN(MaybeRow merged, by_cells.merge_cells());
     if (trial.empty() && (merged == rows_[kOurs] || merged == rows_[kTheirs])) return merged;
@@ -90,10 +117,9 @@ class RowMerger {
   std::set<schema::MergeRule> rules_for(const Cell& cell) const {
     const schema::RecordType& type = *table_.type().record;
     const std::size_t column = cell.front().property;
-    if (cell.size() > 1 ||
-        (columns_ ? column < columns_->first_property() : type.is_key_member(column)))
-      return {};
-    std::set<schema::MergeRule> rules = rules_of(type, cell_name(cell), labels_);
+    if (declaring_ == nullptr || cell.size() > 1) return {};
+    std::set<schema::MergeRule> rules =
+        rules_of_column(type, columns_ ? &*columns_ : nullptr, column, *declaring_, labels_);
     if (facts_ != nullptr && facts_->is_recreated) rules.erase(schema::MergeRule::sum);
     return rules;
   }
@@ -124,6 +150,17 @@ class RowMerger {
     });
   }
 
+  /// Two sales from a stock of 5 both leave 4.
+  bool is_computed_by_both(const Cell& cell) const {
+    if (facts_ == nullptr || facts_->computed.empty() || facts_->is_recreated ||
+        cell.front().is_endpoint() || !same_cell(*rows_[kOurs], *rows_[kTheirs], {cell.front()}) ||
+        !rules_for(cell).empty())
+      return false;
+    return std::ranges::any_of(table_.names_of(cell_name({cell.front()})), [&](const auto& name) {
+      return std::ranges::binary_search(facts_->computed, table::property_cell(name));
+    });
+  }
+
   /// Nullopt unless the cell conflicts.
   std::optional<std::string> conflict_in(const Cell& cell, table::RowImage& merged) {
     for (const Side side : {kTheirs, kOurs}) {
@@ -139,6 +176,8 @@ class RowMerger {
     if (facts_ != nullptr && facts_->repeats_a_commit &&
         rules_for(cell).contains(schema::MergeRule::sum))
       return "the sum would count one commit twice, because it was picked or reverted";
+    if (is_computed_by_both(cell))
+      return "both sides computed the value from its earlier one, so it has the work of only one";
     if (combine(cell, merged)) return std::nullopt;
     // Both sides have run an undirected MERGE, from opposite ends.
     if (cell.front().is_endpoint() && !rows_[kBase] && rows_[kOurs]->src == rows_[kTheirs]->dst &&
@@ -251,11 +290,9 @@ class RowMerger {
     CombinedProperty subject{type_name_, table_.type().is_edge, cell_name(cell)};
     const std::set<schema::MergeRule> rules = rules_for(cell);
     const bool is_sum = rules.contains(schema::MergeRule::sum);
-    if (is_same && !is_sum) {
-      if (rules.empty() && !conflicts_.is_replay() && !columnar::same_value(base, ours))
-        conflicts_.add_combined(std::move(subject), {id_, base, ours, theirs, ours});
-      return true;
-    }
+    if (is_same && !is_sum) return true;
+    if (columns_ && subject.property == kLiteralsProperty && rivals_.empty())
+      return merge_members(base, ours, theirs, merged.values[column]);
     if (rules.size() != 1 || (conflicts_.is_replay() && !(is_sum && rows_[kBase])) ||
         std::ranges::any_of(rivals_, disputes_base))
       return false;
@@ -293,13 +330,14 @@ class RowMerger {
                              table_.type()->id);
   }
 
-  const MergedTable& table_;
+  const TableCells& table_;
   const std::string& id_;
   Sides<MaybeRow> rows_;
   std::vector<MaybeRow> rivals_;
   Conflicts& conflicts_;
-  /// May be null.
+  /// Both may be null.
   const RowFacts* facts_;
+  const schema::RecordType* declaring_;
   /// For each side, a property with the rule GREATEST in which it wins.
   Sides<std::string> later_time_;
   std::string type_name_;
@@ -313,7 +351,14 @@ class RowMerger {
 
 Result<MaybeRow> merge_row(const MergedTable& table, const std::string& id, Sides<MaybeRow> rows,
                            std::vector<MaybeRow> rivals, Conflicts& conflicts) {
-  return RowMerger(table, id, std::move(rows), std::move(rivals), conflicts).run();
+  return merge_row_by({table.facts(id), table.type().record}, table, id, std::move(rows),
+                      std::move(rivals), conflicts);
+}
+
+Result<MaybeRow> merge_row_by(RowRules rules, const TableCells& table, const std::string& id,
+                              Sides<MaybeRow> rows, std::vector<MaybeRow> rivals,
+                              Conflicts& conflicts) {
+  return RowMerger(rules, table, id, std::move(rows), std::move(rivals), conflicts).run();
 }
 
 Result<MergedChange> merge_stored_row(const MergedTable& table, const table::Image& ours,

@@ -15,6 +15,17 @@ namespace braid::merge {
 Result<MaybeRow> merge_row(const MergedTable& table, const std::string& id, Sides<MaybeRow> rows,
                            std::vector<MaybeRow> rivals, Conflicts& conflicts);
 
+/// What decides the merge of a row besides its versions. Both may be null.
+struct RowRules {
+  const RowFacts* facts = nullptr;
+  /// The version of the table whose merge rules apply.
+  const schema::RecordType* declaring = nullptr;
+};
+/// merge_row() for a merge of bases, and for one that an undo repeats.
+Result<MaybeRow> merge_row_by(RowRules rules, const TableCells& table, const std::string& id,
+                              Sides<MaybeRow> rows, std::vector<MaybeRow> rivals,
+                              Conflicts& conflicts);
+
 /// What a merge does to one of our rows.
 struct MergedChange {
   /// In the columns of the result. Not set either if the result does not continue our table.

@@ -63,6 +63,7 @@ class ConflictDescriber {
 
   Status describe(const MergedTable& table, bool is_replay, MergeConflict& conflict) const {
     using Kind = MergeConflict::Kind;
+    if (conflict.can_keep_both) return Unit{};  // it lists what each choice takes back
     if (conflict.kind == Kind::kCardinalityViolation) return describe_edges(table, conflict);
     std::set<std::string> ids{conflict.row};
     const bool is_unique = conflict.kind == Kind::kUniqueViolation;
@@ -87,10 +88,10 @@ class ConflictDescriber {
       subjects.insert(text);
       if (rows[opposite(side)]) continue;
       BRAID_ASSIGN(const auto edges, visible_edges(side, table, id));
-      std::size_t kept = 0;  // either choice deletes the others
+      std::size_t kept = 0;  // in a replay, either choice may delete the others
       for (const auto& [edge, end] : edges) {
         BRAID_ASSIGN(const Sides<MaybeRow> versions, tables_.at(edge.first).rows(edge.second));
-        if (versions[side] != versions[kBase]) ++kept;
+        if (!is_replay || versions[side] != versions[kBase]) ++kept;
       }
       lost[side].push_back(kept == 0 ? text : text + " with " + count_of(kept));
     }

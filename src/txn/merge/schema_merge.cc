@@ -5,7 +5,6 @@
 #include <functional>
 #include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 
 #include "base/util/ascii.h"

@@ -42,19 +42,6 @@ class NameWords {
   std::vector<std::string> words_;
 };
 
-/// 0 for any other value.
-double magnitude_of(const Value& value) {
-  return std::visit(
-      [](const auto& held) -> double {
-        if constexpr (std::is_arithmetic_v<std::decay_t<decltype(held)>>) {
-          return static_cast<double>(held);
-        } else {
-          return 0;
-        }
-      },
-      value.variant());
-}
-
 /// Numbers that are assigned, so that the sum of two changes means nothing.
 bool names_assigned_number(const NameWords& name) {
   return name.has({"price",    "cost",  "salary",  "fee",   "rate",    "rank",     "ranking",
@@ -94,7 +81,8 @@ bool is_timestamp(const NameWords& name, const Value& value) {
   }
   if (!is_number(value) || names_assigned_number(name) || names_count(name)) return false;
   // Seconds since 1970 have passed this in 2001.
-  if (magnitude_of(value) >= 1e9) return names_event(name) || name.has({"time", "date", "seen"});
+  if (number_in<double>(value) >= 1e9)
+    return names_event(name) || name.has({"time", "date", "seen"});
   return name.ends_with({"at", "ts", "timestamp", "since", "updated", "modified", "created"}) ||
          (name.has({"last", "first"}) && name.ends_with({"seen", "used", "accessed"}));
 }
@@ -102,12 +90,13 @@ bool is_timestamp(const NameWords& name, const Value& value) {
 /// Under a name that says nothing, both sides must have added a little to an integer.
 bool is_counter(const NameWords& name, const MergeConflict& conflict) {
   if (!is_number(conflict.ours) || name.has({"max", "min", "avg", "average", "mean"})) return false;
-  if (name.ends_with({"count", "counter"})) return true;
+  // Equal values conflict only if both sides computed them.
+  if (name.ends_with({"count", "counter"}) || conflict.ours == conflict.theirs) return true;
   if (names_assigned_number(name)) return false;
   if (names_count(name)) return true;
   constexpr double kStepMax = 10;
   const auto is_increment = [&](const Value& value) {
-    const double step = magnitude_of(value) - magnitude_of(conflict.base);
+    const double step = number_in<double>(value) - number_in<double>(conflict.base);
     return !value.is<double>() && !value.is<float>() && step > 0 && step <= kStepMax;
   };
   return is_number(conflict.base) && is_increment(conflict.ours) && is_increment(conflict.theirs);

@@ -10,14 +10,17 @@
 #include "storage/table/schemaless_row.h"
 #include "txn/history/diff.h"
 #include "txn/merge/bulk_merge.h"
+#include "txn/merge/carried_footprints.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/hidden_changes.h"
 #include "txn/merge/merge_rules.h"
-#include "txn/merge/replaced_edges.h"
+#include "txn/merge/replacements.h"
 #include "txn/merge/restored_edges.h"
 #include "txn/merge/row_merge.h"
 #include "txn/merge/row_sight.h"
 #include "txn/merge/row_text.h"
+#include "txn/merge/stale_commits.h"
+#include "txn/merge/touched_rows.h"
 #include "txn/write/working_memory.h"
 
 namespace braid::merge {
@@ -46,7 +49,7 @@ class ThreeWay {
         inputs_(sides.inputs),
         joined_(sides.joined != nullptr && !sides.joined->affected().empty() ? sides.joined
                                                                              : nullptr),
-        overtaken_(sides.overtaken),
+        correction_(sides.correction),
         changes_(sides.changes),
         history_(sides.history),
         is_large_(sides.history.is_large),
@@ -57,8 +60,8 @@ class ThreeWay {
   Status check_proposer() const {
     if (!sight_.is_restricted()) return Unit{};
     BRAID_TRY(sight_.check_proposal());
-    if (overtaken_ != nullptr) {
-      for (const auto& [key, row] : overtaken_->rows) BRAID_TRY(sight_.require(key.table, key.id));
+    if (correction_ != nullptr) {
+      for (const auto& [table, id] : correction_->rows) BRAID_TRY(sight_.require(table, id));
     }
     if (joined_ == nullptr) return Unit{};
     for (const auto& [table, ids] : joined_->affected()) {
@@ -68,8 +71,7 @@ class ThreeWay {
   }
 
   /// Nullopt if it must run again, with relaxed constraints or as a bulk merge.
-  Result<std::optional<ThreeWayResult>> run(Conflicts conflicts,
-                                            std::optional<Side> restores_edges) {
+  Result<std::optional<ThreeWayResult>> run(Conflicts conflicts, const Decisions& decisions) {
     const IdSupply supply{ours_.root->catalogs->next_id(), ours_.version().previous.get()};
     BRAID_ASSIGN(const MergedSchema merged,
                  merge_schemas(inputs_, changes_, relaxed_, relaxed_names_, supply, conflicts));
@@ -78,15 +80,11 @@ class ThreeWay {
     const CorrectedSides sides{inputs_, tables, history_, changes_};
     history::Charge fact_memory(store_);
     BRAID_ASSIGN(inputs_.facts, find_row_facts(sides, fact_memory));
-    std::vector<table::Mark> chosen;
-    const auto correct = [&](Draft& rows) -> Status {
-      if (!history_.is_merge())
-        return restores_edges ? restore_edges(sides, *restores_edges, rows) : Unit{};
-      if (overtaken_ != nullptr)
-        BRAID_TRY(undo::correct_overtaken_rows(*overtaken_, sides, joined_ != nullptr, rows));
-      BRAID_TRY(resolve_hidden_changes(sides, rows, conflicts));
-      BRAID_ASSIGN(chosen, resolve_replaced_edges(sides, rows, conflicts));
-      return Unit{};
+    if (decisions.is_repeatable && history_.is_merge())
+      BRAID_TRY(check_untouched(sides, catalog->schema()));
+    Outcome outcome;
+    const Resolve resolve = [&](Draft& rows) {
+      return apply_rules(sides, decisions, rows, conflicts, outcome);
     };
     std::shared_ptr<BulkMerge> bulk;
     BRAID_ASSIGN(const std::uint64_t affected, rows_affected_by_schema(inputs_, merged));
@@ -97,8 +95,8 @@ class ThreeWay {
     Draft draft(store_, ours_.image, catalog->schema());
     // The commits do not show how wide the rows are.
     if (!is_large_ && joined_ == nullptr) draft.limit_memory(write::working_bytes(store_) / 3);
-    auto planned = bulk ? bulk->plan(conflicts, correct)
-                        : plan_in_memory(merged, tables, draft, conflicts, correct);
+    auto planned = bulk ? bulk->plan(conflicts, resolve)
+                        : plan_in_memory(merged, tables, draft, conflicts, resolve);
     if (draft.is_full()) {
       is_large_ = true;
       return std::optional<ThreeWayResult>();
@@ -116,7 +114,7 @@ class ThreeWay {
     }
     BRAID_TRY(describe_conflicts(store_, inputs_, bulk ? bulk->tables() : tables, conflicts));
     ThreeWayResult result;
-    result.is_clean = conflicts.empty() && chosen.empty() && joined_ == nullptr;
+    result.is_clean = conflicts.empty() && outcome.is_plain && joined_ == nullptr;
     for (const auto& [id, table] : tables) {
       if (const schema::TypeRef type = table.slot().types[kTheirs])
         result.their_tables[type->id] = id;
@@ -124,19 +122,63 @@ class ThreeWay {
     }
     if (conflicts.are_all_resolved()) {
       BRAID_ASSIGN(FinishedRows rows, finish_rows(tables, bulk.get(), draft));
+      rows.built.footprint.predicates = std::move(outcome.predicates);
       result.plan.result.schema = schema::list_changes(ours_.image.schema(), catalog->schema());
       result.plan.commit =
           PlannedCommit{.rows = std::move(rows),
                         .catalog = catalog == ours_.version().catalog ? nullptr : catalog,
                         .bulk = std::move(bulk),
                         .joined = renamed_rows(tables),
-                        .marks = std::move(chosen)};
+                        .marks = std::move(outcome.marks)};
     }
     BRAID_TRY(report(std::move(conflicts), tables, result.plan.result));
     return std::optional(std::move(result));
   }
 
  private:
+  using Resolve = std::function<Result<std::optional<Deadlock>>(Draft&)>;
+  /// What the commit needs besides the rows.
+  struct Outcome {
+    std::vector<table::Mark> marks;
+    std::vector<table::Predicate> predicates;
+    /// No edge was chosen over an equal one.
+    bool is_plain = true;
+  };
+
+  /// Applies all rules that concern more than one row, in a draft that has the merged rows.
+  Result<std::optional<Deadlock>> apply_rules(const CorrectedSides& sides,
+                                              const Decisions& decisions, Draft& draft,
+                                              Conflicts& conflicts, Outcome& out) const {
+    Disputes disputes(sides, draft, conflicts);
+    if (correction_ != nullptr && correction_->apply)
+      BRAID_TRY(correction_->apply(sides, joined_ != nullptr, draft, conflicts));
+    if (!history_.replay) BRAID_TRY(resolve_hidden_changes(sides, draft, conflicts));
+    if (history_.is_merge()) BRAID_TRY(resolve_replacements(disputes));
+    std::set<RowId> kept_nodes;
+    LostWrites lost;
+    for (bool has_changed = true; has_changed;) {
+      BRAID_ASSIGN(auto deadlock, resolve_violations(draft, sides.tables, conflicts));
+      if (deadlock) return deadlock;
+      // The edges that a revert deletes with a node are the undone work.
+      const bool may_restore =
+          conflicts.may_keep_node() && !(history_.replay && history_.replay->is_revert);
+      BRAID_ASSIGN(has_changed, may_restore
+                                    ? restore_edges(sides, decisions.is_refresh, draft, kept_nodes)
+                                    : Result<bool>(false));
+      if (has_changed || !history_.is_merge() || !conflicts.are_all_resolved()) continue;
+      BRAID_ASSIGN(has_changed, resolve_stale_commits(disputes, lost));
+    }
+    out.marks = std::move(disputes).take_marks();
+    out.is_plain = out.marks.empty();
+    // Only a plan that will be committed has a lock.
+    if (history_.replay || context_.lock == nullptr || !conflicts.are_all_resolved())
+      return std::optional<Deadlock>();
+    BRAID_ASSIGN(std::vector<table::Mark> footprints, carried_footprints(sides, draft));
+    std::ranges::move(footprints, std::back_inserter(out.marks));
+    BRAID_ASSIGN(out.predicates, predicates_of_source(sides));
+    return std::optional<Deadlock>();
+  }
+
   /// `bulk` is null for a merge in `draft`. A proposer's update gets the totals of visible rows.
   Result<FinishedRows> finish_rows(const MergedTables& tables, BulkMerge* bulk,
                                    Draft& draft) const {
@@ -169,16 +211,14 @@ class ThreeWay {
 
   Result<std::optional<Deadlock>> plan_in_memory(const MergedSchema& merged,
                                                  const MergedTables& tables, Draft& draft,
-                                                 Conflicts& conflicts,
-                                                 const std::function<Status(Draft&)>& correct) {
+                                                 Conflicts& conflicts, const Resolve& resolve) {
     BRAID_TRY(draft.adopt_schema());
     for (const TypeSlot& slot : merged.slots) {
       if (!slot.merged) continue;
       const TableId table = type_for(draft.schema(), merged.slots, slot)->id;
       BRAID_TRY(merge_rows(tables.at(table), draft, conflicts));
     }
-    BRAID_TRY(correct(draft));
-    return resolve_violations(draft, tables, conflicts);
+    return resolve(draft);
   }
 
   /// `draft` is null for a bulk merge, whose rows are not read here.
@@ -279,7 +319,7 @@ class ThreeWay {
   MergeInputs inputs_;
   /// Null if no row is renamed.
   const JoinedInputs* joined_;
-  const undo::OvertakenRows* overtaken_;
+  const RowCorrection* correction_;
   SideChanges& changes_;
   const SideHistory& history_;
   bool is_large_;
@@ -300,8 +340,8 @@ Result<ThreeWayResult> three_way(const ThreeWaySides& sides, const Decisions& de
   for (;;) {  // each further round but one relaxes one more type or named constraint
     Conflicts conflicts(decisions.strategy, resolutions, sides.history.replay.has_value());
     conflicts.limit_memory(write::working_bytes(sides.changes.store()));
-    BRAID_ASSIGN(std::optional<ThreeWayResult> result,
-                 merge.run(std::move(conflicts), decisions.restores_edges));
+    if (decisions.keeps_both) conflicts.keep_both();
+    BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(std::move(conflicts), decisions));
     BRAID_TRY(sides.changes.store().poll());
     if (result) return *std::move(result);
   }

@@ -12,7 +12,6 @@
 
 #include "txn/merge/joined_inputs.h"
 #include "txn/merge/merge_plan.h"
-#include "txn/merge/overtaken_undo.h"
 #include "txn/merge/row_facts.h"
 
 namespace braid::merge {
@@ -25,7 +24,7 @@ struct ThreeWaySides {
   /// What has renamed rows of the inputs; may be null.
   const JoinedInputs* joined = nullptr;
   /// May be null.
-  const undo::OvertakenRows* overtaken = nullptr;
+  const RowCorrection* correction = nullptr;
 };
 
 struct ThreeWayResult {

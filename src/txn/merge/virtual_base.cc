@@ -9,6 +9,7 @@
 
 #include "txn/history/earlier_marks.h"
 #include "txn/merge/merge_rules.h"
+#include "txn/merge/row_facts.h"
 #include "txn/merge/row_merge.h"
 
 namespace braid::merge {
@@ -45,8 +46,9 @@ class StoredMerge final : public MergeInput {
 class MergedInput final : public MergeInput {
  public:
   MergedInput(MergeInputs inputs, MergedSchema merged, MergeStrategy strategy,
-              VirtualBases::Evaluation& evaluation)
-      : inputs_(std::move(inputs)),
+              VirtualBases::Evaluation& evaluation, const history::AncestryIndex& index)
+      : index_(index),
+        inputs_(std::move(inputs)),
         merged_(std::move(merged)),
         strategy_(strategy),
         evaluation_(evaluation) {
@@ -130,11 +132,42 @@ class MergedInput final : public MergeInput {
     BRAID_ASSIGN(BaseRow base, table.base_row(id));
     rows[kBase] = std::move(base.row);
     if (table.takes_from_base()) BRAID_TRY(read_sides());
+    RowFacts facts;
+    if (rows[kBase] && rows[kOurs] && rows[kTheirs] && rows[kOurs] != rows[kBase] &&
+        rows[kTheirs] != rows[kBase] && is_shared(table) &&
+        history::may_return(*table.type().record, id)) {
+      BRAID_ASSIGN(facts.is_recreated, has_deleted(table, kOurs, id));
+    }
+    if (facts.is_recreated) {
+      BRAID_ASSIGN(facts.is_recreated, has_deleted(table, kTheirs, id));
+    }
     const Resolutions none;
     Conflicts conflicts(strategy_, none);
-    return merge_row(table, id, std::move(rows), std::move(base.rivals), conflicts);
+    return merge_row_by({&facts, table.type().record}, table, id, std::move(rows),
+                        std::move(base.rivals), conflicts);
   }
 
+  Result<bool> has_deleted(const MergedTable& table, Side side, const std::string& id) const {
+    if (marks_[side].empty()) {
+      std::vector<history::Lineage> bases;
+      for (const history::CommitView* const base : inputs_.of(kBase).commits())
+        bases.push_back(history::lineage_of(base->branch));
+      for (const history::CommitView* const commit : inputs_.of(side).commits()) {
+        BRAID_ASSIGN(history::SideMarks marks,
+                     history::SideMarks::of(index_, history::lineage_of(commit->branch), bases));
+        marks_[side].push_back(std::move(marks));
+      }
+    }
+    for (const history::SideMarks& marks : marks_[side]) {
+      BRAID_ASSIGN(const bool is_deleted, marks.has_deleted(table.slot().types[side]->id, id));
+      if (is_deleted) return true;
+    }
+    return false;
+  }
+
+  const history::AncestryIndex& index_;
+  /// For each commit of a side. They are opened when first needed.
+  mutable Sides<std::vector<history::SideMarks>> marks_;
   MergeInputs inputs_;
   MergedSchema merged_;
   MergeStrategy strategy_;
@@ -231,8 +264,8 @@ Result<const MergeInput*> VirtualBases::merged_input(MergeInputs inputs, Side wi
   BRAID_ASSIGN(MergedSchema merged,
                merge_schemas(inputs, changes_, {}, {}, {next_id_, nullptr}, conflicts));
   next_id_ = std::max(next_id_, merged.catalog->next_id());
-  merges_.push_back(
-      std::make_unique<MergedInput>(std::move(inputs), std::move(merged), strategy, evaluation_));
+  merges_.push_back(std::make_unique<MergedInput>(std::move(inputs), std::move(merged), strategy,
+                                                  evaluation_, index_));
   return static_cast<const MergeInput*>(merges_.back().get());
 }
 

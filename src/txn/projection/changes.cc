@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/util/references.h"
+#include "storage/manifest/hidden_branch.h"
 #include "storage/schema/evolution.h"
 #include "txn/history/history.h"
 
@@ -58,7 +59,9 @@ Status ChangesProjection::read(const manifest::Root& root, const ChangeFilter& f
     ranges.push_back(only(text_key(KeyKind::kType, filter.type)));
   return find(root, ranges, Match::kAll, [&](const LoggedWrite& write) -> Result<bool> {
     const auto& meta = write.commit.meta;
-    if (!meta || (!filter.branch.empty() && write.commit.batch.scope.name != filter.branch))
+    const std::string& branch = write.commit.batch.scope.name;
+    if (!meta || manifest::is_of_refresh(branch) ||
+        (!filter.branch.empty() && branch != filter.branch))
       return true;
     BRAID_ASSIGN(const bool is_shown, is_readable(write.record.position));
     if (!is_shown) return true;
@@ -67,7 +70,7 @@ Status ChangesProjection::read(const manifest::Root& root, const ChangeFilter& f
     if (!detail && detail.error().code() == ErrorCode::history_reclaimed) {
       return Error(ErrorCode::feed_gap, "the rows of a bulk write are no longer stored")
           .with("sequence", meta->sequence.value)
-          .with("branch", write.commit.batch.scope.name)
+          .with("branch", branch)
           .with("remedy",
                 fmt::format("start again from a baseline, or skip it with <after {}>"_refs,
                             meta->sequence.value));

@@ -7,6 +7,7 @@
 #include "storage/state/memory_state.h"
 #include "storage/table/effects.h"
 #include "storage/table/marks.h"
+#include "storage/table/row_hash.h"
 #include "txn/commit/committed_rows.h"
 
 namespace braid::recovery {
@@ -36,19 +37,81 @@ Result<bool> ObsoleteEntries::contains(std::string_view key, std::string_view va
   if (reader == readers_.end() || written > reader->second) return true;
   const table::Layers::Table& layers = root_.layers->of(table->first, table->second);
   const std::optional<table::Gap> gap = layers.expiry_of(written);
-  if (!gap) return false;
-  if (state::key_family_of(key.front()) == state::KeyFamily::mark) {
-    // A mark is needed until every readable commit contains it. Joins stay.
+  const bool is_mark = state::key_family_of(key.front()) == state::KeyFamily::mark;
+  if (is_mark && table->first == TableId{} && table->second == manifest::kMainIncarnation) {
     BRAID_ASSIGN(const state::MarkKey mark, state::decode_mark_key(key));
-    return has_one_history_ && mark.branch == manifest::kMainIncarnation &&
-           gap->after == Position{} &&
-           mark.kind != static_cast<std::uint8_t>(table::MarkKind::kJoined);
+    const auto kind = static_cast<table::MarkKind>(mark.kind);
+    return (kind == table::MarkKind::kFootprint || kind == table::MarkKind::kIdle) &&
+           written <= shared_history();
   }
+  if (!gap) return false;
+  if (is_mark) return is_obsolete_mark(key, value, *gap);
   if (state::key_family_of(key.front()) != state::KeyFamily::unique) return true;
   // Each version of a row has its own unique entries.
   const auto fold = layers.fold_at(gap->until);
   if (fold == nullptr) return false;
   return is_superseded(*fold, key, value, written);
+}
+
+Position ObsoleteEntries::shared_history() const {
+  if (shared_history_) return *shared_history_;
+  Position floor;
+  for (const auto& [key, layers] : root_.layers->tables()) {
+    if (!has_one_history_ || key.second != manifest::kMainIncarnation) continue;
+    for (const table::Gap& gap : layers->expired()) {
+      if (gap.after == Position{}) floor = std::max(floor, gap.until);
+    }
+  }
+  shared_history_ = floor;
+  return floor;
+}
+
+// A mark is needed until every readable commit contains it. Joins and finders stay.
+Result<bool> ObsoleteEntries::is_obsolete_mark(std::string_view key, std::string_view value,
+                                               const table::Gap& gap) {
+  BRAID_ASSIGN(const state::MarkKey mark, state::decode_mark_key(key));
+  const auto kind = static_cast<table::MarkKind>(mark.kind);
+  if (!has_one_history_ || mark.branch != manifest::kMainIncarnation || gap.after != Position{} ||
+      kind == table::MarkKind::kJoined)
+    return false;
+  return kind == table::MarkKind::kFinding ? is_obsolete_finding(mark, value, gap.until) : true;
+}
+
+Result<bool> ObsoleteEntries::is_obsolete_finding(const state::MarkKey& mark,
+                                                  std::string_view value, Position floor) {
+  if (live_rows_.first != mark.table) {
+    live_rows_ = {mark.table, {}};
+    const std::uint64_t salt = table::content_hash_salt(log_.graph());
+    const auto fold = root_.layers->of(mark.table, mark.branch).fold_at(floor);
+    for (std::size_t i = 0; fold != nullptr && i < fold->fragments.size(); ++i) {
+      BRAID_TRY(read_schema(*fold));
+      BRAID_ASSIGN(auto fragment, commit::open_pinned(*fold->fragments[i].pin,
+                                                      schemas_[fold->up_to].first, fragments_));
+      table::FragmentCursor cursor(std::move(fragment));
+      BRAID_TRY(cursor.seek(""));
+      while (cursor.valid()) {
+        live_rows_.second.push_back(table::row_mark_hash(salt, cursor.id()));
+        BRAID_TRY(cursor.next());
+      }
+    }
+    std::ranges::sort(live_rows_.second);
+  }
+  if (mark.row != 0 && !std::ranges::binary_search(live_rows_.second, mark.row)) return true;
+  // The newest entries stand for the repetitions of their finders.
+  constexpr int kNewestCompared = 16;
+  const std::string row =
+      table::mark_version_prefix(mark.table, mark.branch, table::MarkKind::kFinding, mark.row);
+  BRAID_ASSIGN(auto own, table::marks_of_entry(row + state::version_suffix(mark.position), value));
+  int compared = 0;
+  const auto compare = [&](std::string_view key, std::string_view bytes) {
+    const auto newer = table::marks_of_entry(key, bytes);
+    if (!newer || newer->front().place.position <= mark.position) return false;
+    for (const table::Mark& each : *newer)
+      std::erase_if(own, [&](const table::Mark& same) { return same.detail == each.detail; });
+    return !own.empty() && ++compared < kNewestCompared;
+  };
+  BRAID_TRY(root_.view().scan(row + state::version_suffix(floor), row, compare));
+  return own.empty();
 }
 
 Result<bool> ObsoleteEntries::is_superseded(const table::Fold& fold, std::string_view key,
@@ -62,8 +125,7 @@ Result<bool> ObsoleteEntries::is_superseded(const table::Fold& fold, std::string
   return true;
 }
 
-Result<bool> ObsoleteEntries::seems_superseded(const table::Fold& fold, std::string_view key,
-                                               std::string_view id, Position written) {
+Status ObsoleteEntries::read_schema(const table::Fold& fold) {
   auto& [schema, changed_at] = schemas_[fold.up_to];
   if (schema == nullptr) {
     BRAID_ASSIGN(const log::Record record, log::read_one(log_, fold.up_to));
@@ -72,6 +134,13 @@ Result<bool> ObsoleteEntries::seems_superseded(const table::Fold& fold, std::str
     schema = root_.catalogs->at(commit.meta->catalog)->schema();
     changed_at = commit.meta->catalog;
   }
+  return Unit{};
+}
+
+Result<bool> ObsoleteEntries::seems_superseded(const table::Fold& fold, std::string_view key,
+                                               std::string_view id, Position written) {
+  BRAID_TRY(read_schema(fold));
+  const auto& [schema, changed_at] = schemas_[fold.up_to];
   for (const table::PinnedFragment& pinned : fold.fragments) {
     if (!pinned.pin->may_have(id)) continue;
     BRAID_ASSIGN(const auto fragment, commit::open_pinned(*pinned.pin, schema, fragments_));

@@ -34,10 +34,18 @@ class ObsoleteEntries {
   Result<bool> contains(std::string_view key, std::string_view value);
 
  private:
+  /// Every readable commit contains the records of main up to this position, which may be 0.
+  Position shared_history() const;
+  Result<bool> is_obsolete_mark(std::string_view key, std::string_view value,
+                                const table::Gap& gap);
+  /// Whether a newer entry for the row says the same, or the row had been deleted by `floor`.
+  Result<bool> is_obsolete_finding(const state::MarkKey& mark, std::string_view value,
+                                   Position floor);
   /// Whether the fold lacks the row, has a version from after `written`, or has a schema in which
   /// the row does not make the unique entry `key`.
   Result<bool> is_superseded(const table::Fold& fold, std::string_view key, std::string_view id,
                              Position written);
+  Status read_schema(const table::Fold& fold);
   /// The same, without a check of the data files' digests.
   Result<bool> seems_superseded(const table::Fold& fold, std::string_view key, std::string_view id,
                                 Position written);
@@ -47,6 +55,9 @@ class ObsoleteEntries {
   const table::FragmentSource& fragments_;
   const table::Readers readers_;
   const bool has_one_history_;
+  mutable std::optional<Position> shared_history_;
+  /// The row_mark_hash() of each row that one table of main has at its floor, ascending.
+  std::pair<TableId, std::vector<std::uint64_t>> live_rows_;
   /// By the position of a fold: its schema, and the position that stores it.
   std::map<Position, std::pair<std::shared_ptr<const schema::Schema>, Position>> schemas_;
 };

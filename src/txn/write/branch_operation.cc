@@ -109,6 +109,7 @@ Result<BranchReceipt> change_branch(const Gateway& gateway, std::string_view nam
                                                              commit::BranchChange::Kind::deleted));
   BRAID_TRY(gateway.writer().store().names.remember(change.batch.context.principal, options.actor));
   BRAID_ASSIGN(const commit::BranchOutcome outcome, gateway.change_branch(std::move(change)));
+  gateway.writer().recorded_entries().forget_all();
   return receipt_of(outcome);
 }
 

@@ -71,7 +71,7 @@ ClaimTerms terms_of_write(const table::BuiltChanges& built, const schema::Schema
     if (const schema::RecordType* const type = table::type_of(schema, changed.table))
       add_row_terms(changed, *type, branch, out);
   }
-  for (const auto& [row, note] : built.notes.rows)
+  for (const auto& [row, is_recreated] : built.notes.rows)
     out.exclusive.push_back(TermMaker(branch, row.table, TermKind::kRow)(row.id));
   if (built.terms.labels) {
     const TermMaker label_term(branch, {}, TermKind::kLabel);

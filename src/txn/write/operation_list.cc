@@ -76,9 +76,8 @@ class OperationApplier {
   Status update(table::RowWrite& row, const table::RowImage& stored) {
     if (row.src != stored.src || row.dst != stored.dst) return table::other_ends(row, stored);
     if (!schema_.is_schemaless()) return builder_.update(row.type->id, stored.id, row.assigned);
-    std::vector<std::string> named;
-    if (image_.notes_assignments(*row.type) || builder_.embedding_type(row.type->id) != nullptr)
-      named = row.assigned[schema::kPropertiesProperty].second.as<Value::Object>()->names;
+    const std::vector<std::string> named =
+        row.assigned[schema::kPropertiesProperty].second.as<Value::Object>()->names;
     BRAID_TRY(merge_schemaless(row, &stored));
     return builder_.update(row.type->id, stored.id, row.assigned, &named);
   }

@@ -55,11 +55,15 @@ Result<commit::Outcome> StagedWrite::commit(commit::PreparedChange& change) {
   for (const table::Pin& pin : change.pins) bytes += pin.size_bytes;
   Status confirmed = Unit{};
   // Recovery would publish a confirmed write without its domain operations, second parent, schema,
-  // marks or returned rows, so a write with one of these stays unconfirmed and is rolled back after
-  // a crash.
+  // returned rows or any mark but its footprint, so a write with one of these stays unconfirmed and
+  // is rolled back after a crash.
+  const std::vector<table::Mark>& marks = change.built.marks;
+  const bool has_other_marks =
+      marks.size() > 1 || (!marks.empty() && (marks[0].kind != table::MarkKind::kFootprint ||
+                                              static_cast<bool>(marks[0].origin)));
   if (bytes >= writer_.options().confirm_bytes_min && change.operations.empty() &&
       change.revision.empty() && !change.has_domain_reads() && !change.returned &&
-      change.built.marks.empty() && !change.built.footprint.has_declarations)
+      !has_other_marks && !change.writes_seen && !change.built.footprint.has_declarations)
     confirmed = confirm(change);
   auto outcome = confirmed ? publish(change) : Result<commit::Outcome>(confirmed.error());
   if (outcome) writer_.adjust_reserve();

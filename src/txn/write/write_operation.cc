@@ -182,6 +182,8 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
                commit::prepare_inline(change, image, env.random, writer.options().inline_budget));
   BRAID_TRY(record_models(writer, change.built.counts.vector_gaps, change));
   if (gateway.is_rehearsing()) return gateway.commit(std::move(change));
+  BRAID_ASSIGN(const RecordedEntries::Pending entries,
+               writer.recorded_entries().filter(change, *writer.store().roots.get()));
   change.is_build_measured = true;
   if (when_touched != WhenTouched::kPreparedAgain || image.is_restricted() ||
       env.clock.steady_ns() - began_ns > kCheapBuildNs)
@@ -192,6 +194,7 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
   auto outcome = is_inline ? gateway.commit(std::move(change))
                            : commit_staged(gateway, change, image, crew, statement);
   if (request != nullptr) request->note_commit(outcome);
+  if (outcome) writer.recorded_entries().add(entries, *outcome);
   return outcome;
 }
 

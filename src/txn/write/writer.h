@@ -24,6 +24,7 @@
 #include "txn/write/gateway.h"
 #include "txn/write/intent_recovery.h"
 #include "txn/write/nonce_ledger.h"
+#include "txn/write/recorded_entries.h"
 
 namespace braid::embedding {
 class Client;
@@ -49,6 +50,8 @@ struct WriterOptions {
   std::uint64_t confirm_bytes_min = 0;
   /// Null if no embedding endpoint is configured.
   std::shared_ptr<embedding::Client> embedder = {};
+  /// The directory that holds the graph. It is empty unless the graph is a directory.
+  std::string folder = {};
 };
 
 class Writer {
@@ -108,6 +111,7 @@ class Writer {
   void record_accepted_clock(const Gateway& gateway, const WriteOptions& who) const;
 
   const std::shared_ptr<ClaimTable>& claims() const { return claims_; }
+  RecordedEntries& recorded_entries() const { return *recorded_entries_; }
   const history::Store& store() const { return parts_.store; }
   env::Env& env() const { return parts_.store.env; }
   fragments::FragmentStore& fragments() const { return parts_.store.fragments; }
@@ -130,6 +134,7 @@ class Writer {
   mutable NonceLedger nonces_{parts_.store};
   /// An open transaction may outlive the Writer.
   std::shared_ptr<ClaimTable> claims_ = std::make_shared<ClaimTable>(parts_.store.env.clock);
+  std::shared_ptr<RecordedEntries> recorded_entries_ = std::make_shared<RecordedEntries>();
   ClockGuard clock_guard_{parts_.store.log, parts_.store.env.clock};
   /// When the graph's directory was last found at the path where it was opened.
   mutable std::atomic<std::int64_t> place_seen_ns_{INT64_MIN / 2};

@@ -2,7 +2,6 @@
 // Pages of changed rows, and the groups in which a review lists them.
 import type { GraphApi } from "./client";
 import { member, type Row, type Value } from "./json";
-import type { SchemaChange } from "./merge";
 import type { Total } from "./transaction";
 import { type Reader, typedValues } from "./typed";
 
@@ -35,6 +34,16 @@ export interface Change {
   after?: RowState;
   changed?: string[];
   changed_before?: string[];
+}
+export interface Subject {
+  type?: string;
+  edge?: string;
+  property: string | null;
+}
+export interface SchemaChange extends Subject {
+  change: string;
+  before: string | null;
+  after: string | null;
 }
 export interface Page {
   changes: Change[];

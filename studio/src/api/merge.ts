@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps of a reviewed merge.
-import { typeOf } from "./changes";
+import { type SchemaChange, type Subject, typeOf } from "./changes";
 import { errorBody, type GraphApi } from "./client";
 import type { Value } from "./json";
 import type { Total } from "./transaction";
 import { typedValues } from "./typed";
 
-export interface Subject {
-  type?: string;
-  edge?: string;
-  property: string | null;
-}
 export interface Conflict extends Subject {
   conflict: string;
   kind: string;
@@ -26,11 +21,6 @@ export interface Conflict extends Subject {
   can_join?: boolean;
   /** The values are plain JSON. Those of a plan are typed. */
   isPlain?: boolean;
-}
-export interface SchemaChange extends Subject {
-  change: string;
-  before: string | null;
-  after: string | null;
 }
 export interface Branches {
   source: string;
@@ -53,7 +43,6 @@ export interface Pair {
 /** What a planned merge would do that is not a conflict. */
 export interface Findings {
   combined?: (Subject & { rule: string; rows: number })[];
-  equal_updates?: (Subject & { rows: number })[];
   duplicates?: { count: number; complete: boolean; pairs: Pair[] };
 }
 export interface Plan extends Findings {

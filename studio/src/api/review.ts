@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Merge requests and branch comparisons.
 import type { Commit } from "../pages/history";
-import type { Range } from "./changes";
+import type { Range, SchemaChange, Subject } from "./changes";
 import type { GraphApi, Table } from "./client";
-import type { Branches, Conflict, Findings, SchemaChange, Subject } from "./merge";
+import type { Branches, Conflict, Findings } from "./merge";
 import type { Total } from "./transaction";
 
 export const STATES = ["open", "merged", "closed", "all"] as const;

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Edges on a 2D canvas: lines, curves for parallel edges, and loops.
 import type { ResultGraph } from "./model";
-import { type Box, overlap } from "./placement";
+import { type Box, type Disc, overlap } from "./placement";
 
 interface Point {
   x: number;
   y: number;
-}
-export interface Disc extends Point {
-  size: number;
 }
 /** The place of an edge among those between the same two nodes. */
 export interface Slot {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds places for captions where they cover neither a node nor each other.
 import { shorten } from "../ui/format";
-import type { Disc } from "./edge_shapes";
 
 /** `x` and `y` are its centre. */
 export interface Box {
@@ -9,6 +8,11 @@ export interface Box {
   y: number;
   width: number;
   height: number;
+}
+export interface Disc {
+  x: number;
+  y: number;
+  size: number;
 }
 export type Caption = Box & { text: string };
 

@@ -6,7 +6,6 @@ import { EdgeLineProgram, NodePointProgram } from "sigma/rendering";
 import { animateNodes } from "sigma/utils";
 import { paletteColor, themeColor } from "../ui/theme";
 import {
-  type Disc,
   linkShape,
   loopShape,
   paintEdgeLabel,
@@ -24,7 +23,7 @@ import {
   type NodeAttributes,
   type ResultGraph,
 } from "./model";
-import { type Caption, placeCaptions } from "./placement";
+import { type Caption, type Disc, placeCaptions } from "./placement";
 
 const FONT = "Inter, sans-serif";
 /** Larger graphs are drawn with plain points and lines, and without animation. */

@@ -47,9 +47,9 @@ function Duplicates({ found: { duplicates }, mayJoin, ...source }: Props) {
 }
 
 export function Overlap(props: Props) {
-  const { combined = [], equal_updates: equal = [], duplicates, conflicts } = props.found;
+  const { combined = [], duplicates, conflicts } = props.found;
   const joinable = conflicts.filter((one) => one.can_join).length;
-  if (!duplicates && joinable + combined.length + equal.length === 0) return null;
+  if (!duplicates && joinable + combined.length === 0) return null;
   return (
     <section className="card group" aria-label="Written by both branches">
       {joinable > 0 && (
@@ -64,12 +64,6 @@ export function Overlap(props: Props) {
       {combined.map((one, index) => (
         <p key={index} className="bar">
           The rule {one.rule} combines {counted(one.rows, "value")} of {subjectName(one)}.
-        </p>
-      ))}
-      {equal.map((one, index) => (
-        <p key={index} className="bar">
-          Both branches set {subjectName(one)} to the same number in {counted(one.rows, "row")}.
-          That counts once; a counter needs the merge rule sum.
         </p>
       ))}
       <Duplicates {...props} />

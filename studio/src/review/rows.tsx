@@ -10,10 +10,10 @@ import {
   OPERATIONS,
   OUTCOMES,
   type Range,
+  type SchemaChange,
   typeOf,
 } from "../api/changes";
 import { useApi } from "../api/context";
-import type { SchemaChange } from "../api/merge";
 import type { Proposal } from "../api/review";
 import { SchemaDifference } from "../ui/changes";
 import { Segments, Select } from "../ui/controls";

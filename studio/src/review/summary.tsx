@@ -2,8 +2,7 @@
 // What a merge deletes, and its totals by type.
 import { Circle, MoveRight, TriangleAlert } from "lucide-react";
 import { useState } from "react";
-import { type Group, groupsOf, OUTCOMES, rowCount, typeOf } from "../api/changes";
-import type { Subject } from "../api/merge";
+import { type Group, groupsOf, OUTCOMES, rowCount, type Subject, typeOf } from "../api/changes";
 import type { Proposal } from "../api/review";
 import type { Total } from "../api/transaction";
 import { counted, sentence } from "../ui/format";

@@ -10,11 +10,11 @@ import {
   nodeOf,
   type Page,
   type RowState,
+  type SchemaChange,
 } from "../api/changes";
 import type { GraphApi } from "../api/client";
 import { useApi } from "../api/context";
 import { type Row, stringify, type Value } from "../api/json";
-import type { SchemaChange } from "../api/merge";
 import { captionFor, useCaptions } from "../graph/captions";
 import { reveal, versionOf } from "./contrast";
 import { Badge } from "./controls";

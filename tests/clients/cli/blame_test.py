@@ -39,6 +39,7 @@ class Blame(BlameCase):
         self.assertEqual(self.blame()["age"], {
             "property": "age", "value": 41, "commit": written, "actor": "agent", "time": time,
             "purpose": "birthday", "merged_by": "reviewer", "merge_commit": merge,
+            "finders": [{"actor": "agent", "purpose": "birthday", "commit": written}],
             "complete": True})
         self.assertEqual(self.origins(), {"age": written, "city": moved, "name": first})
         self.assertEqual(self.origins("--node Person Bob --at main~1"),

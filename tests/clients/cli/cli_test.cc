@@ -175,7 +175,8 @@ TEST_F(CliProgram, ALoadThatKeepsNoKeyPrintsNoEndOfIt) {
     return ran.out;
   };
 
-  // Nothing to change, and no key: nothing is kept.
+  // The first load without a change records its finder. Of the next ones, nothing is kept.
+  with({});
   const std::string json = with({"--json"});
   EXPECT_THAT(json, StartsWith("{\"commit\":null,"));
   EXPECT_EQ(json.find("key_valid_until"), std::string::npos) << json;
@@ -262,7 +263,7 @@ TEST_F(CliProgram, LogListsCommitsNewestFirst) {
                               "\"principal\":\"principal:sha256:HASH\",\"purpose\":\"talk\","
                               "\"key\":\"ID\",\"authored\":\"TIME\",\"committed\":\"TIME\","));
   EXPECT_THAT(json, HasSubstr("\"changes\":[{\"type\":\"Note\",\"inserted\":1,\"updated\":0,"
-                              "\"deleted\":0}]}]}\n"));
+                              "\"deleted\":0}],\"sources\":[\"standard input\"]}]}\n"));
   EXPECT_EQ(json.find("k1"), std::string::npos);
 }
 
@@ -329,7 +330,7 @@ TEST_F(CliProgram, ShowListsTheRowsOfACommit) {
 
   const std::string text = masked(done({"show", graph, commit}));
   EXPECT_THAT(text, StartsWith("commit: ID\nparents: []\nversion: 1\n"));
-  EXPECT_THAT(text, HasSubstr("\nchanges: Person +2, Knows +1\n\n"));
+  EXPECT_THAT(text, HasSubstr("\nchanges: Person +2, Knows +1\nsources: d.jsonl\n\n"));
   EXPECT_THAT(text, HasSubstr("\n+ Person ann {\"slug\":\"ann\",\"name\":\"Ann\","
                               "\"age\":9007199254740993,\"tags\":[\"x\",\"y\"]}\n"));
   EXPECT_THAT(text, HasSubstr("\n+ Knows ID ann -> bob {\"since\":\"2020-01-02\"}\n"));
@@ -431,7 +432,7 @@ TEST_F(CliProgram, ConditionsOfAChangeHoldFromProcessToProcess) {
 TEST_F(CliProgram, ACheckpointIsNamedAndVerified) {
   const std::string graph = make_graph();
   const std::string position = member(done({"optimize", graph, "--checkpoint"}), "checkpoint");
-  done({"verify", graph, "--deep"});
+  done({"verify", graph});
 
   ASSERT_TRUE(std::filesystem::remove(graph + "/checkpoints/" + position + "/CURRENT"));
 

@@ -17,7 +17,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 
 BRAID = os.environ["BRAID_BINARY"]
 GROUPS = ("blob", "branch", "job", "outbox", "tag", "schema", "projection", "work",
-          "series", "broker", "activity", "requests", "request", "fence")
+          "series", "broker", "activity", "request", "fence", "source")
 SCHEMA = """
 node Person {
   name: String @key

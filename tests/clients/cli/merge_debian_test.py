@@ -81,11 +81,11 @@ class DebianMerge(GraphCase):
             [*conflicts.values(), *(("cardinality_violation", name, None, 1, 1, 0)
                                     for name in conflicts if theirs[name] is None)])
 
-        # A restored package gets back the edge that @card(1..1) requires, and no other.
+        # A restored package keeps its edges.
         restored = {name for name in conflicts if ours[name] is None}
+        gone = deleted - restored
         expected = {key: row for key, row in rows.items()
-                    if "type" in row or not package_ends(row) & deleted
-                    or (row["edge"] == "InSection" and row["from"] in restored)}
+                    if "type" in row or not package_ends(row) & gone}
         for name, data in (ours | theirs).items():
             if data is None:
                 del expected["Package", name]

@@ -247,14 +247,14 @@ class Conflicts(GraphCase):
         self.check([("divergent_insert", "Dan", "age", None, 1, 2)],
                    lambda at: self.people(at)["Dan"], rest | {"age": 1}, rest | {"age": 2})
 
-    def test_delete_vs_update_restores_the_node_without_its_edges(self):
+    def test_delete_vs_update_restores_the_node_with_its_edges(self):
         self.create(branches=["x"])
         self.delete("main", "Bob")
         self.put("x", node("Bob", age=41))
         self.check([("delete_vs_update", "Bob", None, {"name": "Bob", "age": 40}, None,
                      {"name": "Bob", "age": 41})],
                    lambda at: (self.values("age", at), self.edges(at)),
-                   ({"Alice": 30}, []), ({"Alice": 30, "Bob": 41}, []))
+                   ({"Alice": 30}, []), ({"Alice": 30, "Bob": 41}, [("Bob", "Carol")]))
 
     def test_orphan_edge(self):
         self.create(branches=["x"])

@@ -26,14 +26,14 @@ class OmniGraph(GraphCase):
         (self.folder / "rows.jsonl").write_text(text, encoding="utf-8")
         return text
 
-    def test_export_with_mirrored_keys_loads_without_an_option(self):
+    def test_export_with_mirrored_keys_needs_the_option(self):
         self.create(GRID, [])
         text = self.save([NEXT | {"id": key(key(1, 2), key(2, 1), 5, "up")}, *CELLS])
-        for options in ("--data -", "--data rows.jsonl --ids braid"):
+        for options in ("--data -", "--data rows.jsonl", "--data rows.jsonl --ids braid"):
             error = self.refused("type_error", f"load {options}", data=text)
             self.assertIn("--ids omnigraph", error["details"]["remedy"])
-        self.assertFalse(self.json("load --data rows.jsonl --key k")["replayed"])
-        self.assertTrue(self.json("load --data rows.jsonl --key k")["replayed"])
+        self.assertFalse(self.json("load --data rows.jsonl --ids omnigraph --key k")["replayed"])
+        self.assertTrue(self.json("load --data rows.jsonl --ids omnigraph --key k")["replayed"])
         self.assertEqual(self.query(STEP), [(1, 2, 2, 1)])
 
     def test_ambiguous_endpoints_are_refused_unless_the_style_is_given(self):
@@ -50,10 +50,10 @@ class OmniGraph(GraphCase):
         self.save([CELLS[0], CELLS[1] | {"id": key(1, 2)}])
         self.refused("type_error", "load --data rows.jsonl")
 
-    def test_types_of_the_members_show_the_style_of_a_seed(self):
+    def test_members_of_different_types_are_reordered(self):
         self.create("node Seat { name: String, at: U32, @key(name, at) } edge E: Seat -> Seat", [])
         self.save([node("a", "Seat", at=7), edge(key(7, "a"), key(7, "a"), "E")])
-        self.braid("load --data rows.jsonl")
+        self.braid("load --data rows.jsonl --ids omnigraph")
         self.assertEqual(self.edges(), [(key("a", 7), key("a", 7))])
 
     def test_times_without_a_zone_and_other_spellings_of_keys(self):
@@ -62,7 +62,7 @@ class OmniGraph(GraphCase):
                    {"type": "T", "id": "1970-01-01T00:00:02Z",
                     "data": {"at": "1970-01-01T00:00:02"}},
                    {"type": "F", "id": "0.0000001", "data": {"n": 1e-7}}])
-        self.braid("load --data rows.jsonl")
+        self.braid("load --data rows.jsonl --ids omnigraph")
         self.assertEqual(self.export()[1:],
                          [{"type": "T", "data": {"at": "1970-01-01T00:00:02.000Z"}},
                           edge("2000", "1e-07", "E", id="e")])

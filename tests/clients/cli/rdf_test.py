@@ -336,5 +336,63 @@ class Typed(RdfCase):
         self.assertEqual(len(self.log()), 1)
 
 
+class Branches(RdfCase):
+    """A SPARQL update merges and is reverted as any other write."""
+
+    SEAT = ("INSERT {{ <x:{}> <x:sits> <x:{}> }} "
+            "WHERE {{ FILTER NOT EXISTS {{ ?anyone <x:sits> <x:{}> }} }}").format
+    MOVE = ("DELETE {{ <x:ann> <x:at> ?firm }} INSERT {{ <x:ann> <x:at> <x:{}> }} "
+            "WHERE {{ <x:ann> <x:at> ?firm }}").format
+    SALE = ("DELETE { <x:tea> <x:stock> ?n } INSERT { <x:tea> <x:stock> ?m } "
+            "WHERE { <x:tea> <x:stock> ?n BIND (?n - 1 AS ?m) }")
+
+    def setUp(self):
+        super().setUp()
+        self.create("schemaless", [])
+        self.update("INSERT DATA { <x:ann> a <x:C> ; <x:at> <x:alder> . <x:bob> a <x:C> . "
+                    "<x:alder> a <x:C> . <x:door> a <x:C> . <x:window> a <x:C> . "
+                    "<x:tea> <x:stock> 5 }")
+        self.braid("branch create side")
+
+    def merged(self, ours, theirs):
+        """The kinds of the conflicts, which the source wins."""
+        self.update(ours)
+        self.update(theirs, "--branch side")
+        return [each["kind"]
+                for each in self.merge("side --strategy theirs --keep-both")["conflicts"]]
+
+    def test_two_replacements_of_one_triple_conflict_and_one_stays(self):
+        self.assertEqual(self.merged(self.MOVE("birch"), self.MOVE("cedar")), ["divergent_update"])
+        self.assertEqual(self.terms("SELECT ?firm { <x:ann> <x:at> ?firm }"), ["<x:cedar>"])
+
+    def test_updates_that_each_tested_the_absence_of_the_other_are_stale(self):
+        self.assertEqual(self.merged(*(self.SEAT(who, "door", "door") for who in ("ann", "bob"))),
+                         ["stale"])
+
+    def test_updates_that_tested_other_nodes_merge(self):
+        self.assertEqual(self.merged(self.SEAT("ann", "door", "door"),
+                                     self.SEAT("bob", "window", "window")), [])
+
+    def test_two_computed_values_conflict(self):
+        self.assertEqual(len(self.merged(self.SALE, self.SALE)), 1)
+
+    def test_equal_replacements_merge_to_one_triple(self):
+        self.assertEqual(self.merged(self.MOVE("birch"), self.MOVE("birch")), [])
+        self.assertEqual(self.edges(), [("x:ann", "x:birch")])
+
+    def test_two_changes_of_the_literals_of_one_property_conflict(self):
+        self.assertEqual(self.merged("INSERT DATA { <x:ann> <x:name> 'Ann'@en }",
+                                     "INSERT DATA { <x:ann> <x:name> 'Ann'@de }"),
+                         ["divergent_update"])
+
+    def test_a_triple_stays_while_another_document_says_it(self):
+        self.update("INSERT DATA { <x:bob> <x:at> <x:birch>, <x:cedar> ; <x:age> 40 ; <x:tall> 2 }",
+                    "--purpose a.ttl")
+        self.update("INSERT DATA { <x:bob> <x:at> <x:birch> ; <x:age> 40 }", "--purpose b.ttl")
+        self.braid("revert --purpose a.ttl")
+        self.assertEqual(self.terms("SELECT ?p { <x:bob> ?p ?o FILTER (?o != <x:C>) } ORDER BY ?p"),
+                         ["<x:age>", "<x:at>"])
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -2,7 +2,6 @@
 """Cleanup beside the readers and writers of other processes, with local locks and with NFS's."""
 
 import contextlib
-import fcntl
 import json
 import os
 import subprocess
@@ -48,16 +47,6 @@ class LocalLocks(GraphCase):
         found = [row["data"]["s"] for row in lines_of(reader.stdout.read())]
         self.assertEqual(reader.wait(), 0)
         self.assertTrue(found == [row["data"]["s"] for row in rows_of(letter)])
-
-    def lock(self, file, kind):
-        fcntl.flock(file, kind | fcntl.LOCK_NB)
-
-    @contextlib.contextmanager
-    def earlier_release(self, name, kind):
-        """Holds a lock in the way of the releases up to format 5."""
-        with open(self.graph / name, "r+b") as file:
-            self.lock(file, kind)
-            yield
 
     def test_overlapping_readers_keep_their_snapshots_and_do_not_starve_cleanup(self):
         reader, shown = self.begin_export(), "a"
@@ -110,21 +99,9 @@ class LocalLocks(GraphCase):
             self.assertNotIn("kept_for_reader", self.cleanup())
             self.assertEqual(len(self.files()), 2)
 
-    def test_a_reader_of_an_earlier_release_keeps_all_files(self):
-        self.rewrite("b")
-        before = self.files()
-        with self.earlier_release("FORMAT", fcntl.LOCK_SH):
-            for _ in range(2):
-                self.assertEqual(self.cleanup()["kept_for_reader"], 0)
-        self.assertLessEqual(before, self.files())
-
-    def test_writers_of_both_releases_exclude_each_other(self):
-        with self.earlier_release("LOCK", fcntl.LOCK_EX):
-            self.refused("locked", "optimize --wait 0")
+    def test_a_writer_keeps_others_out_without_its_lock_file(self):
         writer = self.spawn("blob put -")
         writer.stdin.write("x" * (1 << 20) + "\n")
-        with self.assertRaises(BlockingIOError), self.earlier_release("LOCK", fcntl.LOCK_EX):
-            pass
         (self.graph / "LOCK").unlink()
         self.refused("locked", "optimize --wait 0")
 
@@ -133,9 +110,6 @@ class NfsLocks(LocalLocks):
     def create(self, *arguments):
         self.environment["LD_PRELOAD"] = os.environ["BRAID_NFS_LOCKS"]
         return super().create(*arguments)
-
-    def lock(self, file, kind):
-        fcntl.lockf(file, kind | fcntl.LOCK_NB)
 
 
 if __name__ == "__main__":

@@ -47,6 +47,21 @@ class Refreshes(KillCase):
     def test_a_later_refresh(self):
         self.assert_kills_lose_nothing("refresh")
 
+    def test_a_changed_source_has_its_old_or_its_new_location(self):
+        self.create("node Person { name: String @key, age: I64? }", [])
+        self.save(Alice=31, Bob=40, Carol=50)
+        self.braid("load --data people.csv --type Person")
+        (self.folder / "staff.csv").write_text("name,age\nAlice,31\nBob,41\nDan,20\n")
+        commits, outcomes = len(self.commits()), set()
+        for _ in self.each_kill(CALLS, "source set people --location staff.csv"):
+            self.braid("cleanup")  # recovers the log
+            has_committed = len(self.commits()) > commits
+            outcomes.add(has_committed)
+            self.braid("refresh")
+            self.assertEqual(self.ages(), AFTER if has_committed else BEFORE)
+            self.verify()
+        self.assertEqual(outcomes, {False, True})
+
 
 if __name__ == "__main__":
     unittest.main()

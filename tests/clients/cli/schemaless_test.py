@@ -97,7 +97,8 @@ class Loading(SchemalessCase):
         for code, texts in cases.items():
             for text in texts:
                 with self.subTest(text):
-                    error = self.refused(code, "load --data - --mode merge", data="\n" + text)
+                    error = self.refused(code, "load --no-infer --data - --mode merge",
+                                         data="\n" + text)
                     self.assertEqual(int(error["details"]["line"]), 2)
         self.assertEqual(self.export(), ROWS)
 
@@ -219,8 +220,9 @@ class Merging(SchemalessCase):
         self.load(rows(ours), "main", "overwrite")
         self.load(rows(theirs), "side", "overwrite")
         self.braid("optimize --all")
-        result = self.merge("side --strategy theirs")
-        self.assertEqual([(one["id"], one["property"]) for one in result["conflicts"]],
+        result = self.merge("side --strategy theirs --keep-both")
+        self.assertEqual([(one["id"], one["property"]) for one in result["conflicts"]
+                          if one["kind"] != "stale"],
                          [at for at in base if base[at] != ours[at] != theirs[at] != base[at]])
         self.assertEqual(self.export(), rows(
             {at: ours[at] if theirs[at] == base[at] else theirs[at] for at in base}))

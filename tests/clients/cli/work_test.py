@@ -179,7 +179,7 @@ class Run(WorkCase):
         age = MUTATE + """'update Person set { age: %d } where name = "Bob"'"""
         script = f"{age % 1}; BRAID_WORK_BRANCH=main; [ $BRAID_WORK_ATTEMPT = 2 ] || {age % 2}"
         self.assertEqual(self.drain("--on-branch", script),
-                         [("ready", "merge_conflicts"), ("succeeded", None)])
+                         [("ready", "touched"), ("succeeded", None)])
         self.assertEqual(self.values("age")["Bob"], 1)
         self.assertEqual(self.commits()[0], self.commits("--domain work")[0])
         self.assertEqual(self.branches(), ["main"])

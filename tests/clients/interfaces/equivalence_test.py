@@ -20,12 +20,12 @@ from transcript import Masks
 from without_row import COMMANDS_WITHOUT_ROW, listed
 
 # An operation that no scenario runs, by the reason.
-NOT_RUN = {}
+NOT_RUN = {"it creates the graph that the other steps use": ["init"]}
 
 # A transaction cannot know these before its commit.
 ASSIGNED_BY_COMMIT = {"commit", "version", "scope_version", "sequence", "key_valid_until"}
 # Records that are no commits have positions too, such as the one for the rows of a procedure.
-IGNORED = {"position"}
+IGNORED = {"position", "sources"}  # only the command line names its inputs by their paths
 ABSENT = "<absent>"
 ID = re.compile(r"(?<![0-9A-Za-z])[0-7][0-9A-HJKMNP-TV-Z]{25}(?![0-9A-Za-z])|\b[0-9a-f]{12,64}\b")
 

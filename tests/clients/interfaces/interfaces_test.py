@@ -79,9 +79,10 @@ class Interfaces(ServerCase):
 
     def check_library(self, error_of):
         """An operation that is there refuses an unknown field before it does anything."""
-        codes = {name: error_of(name) for name in OPERATIONS}
+        names = OPERATIONS - {"init"}  # a library runs it only for its own function
+        codes = {name: error_of(name) for name in names}
         self.assertEqual(codes, {name: "not_found" if ROWS[name]["libraries"] else "bad_request"
-                                 for name in OPERATIONS})
+                                 for name in names})
 
     @unittest.skipUnless(c_library.LIBRARY, "the C library cannot be loaded")
     def test_c(self):

@@ -77,6 +77,17 @@ def statements(do):
 
 
 @scenario
+def sources(do):
+    do("load", data=[File("name,age\nCy,29\n")], type="Person", source="staff")
+    do("source set", name="staff", location="/staff.csv", rename=["years=age"], allow="rows")
+    do("source list", has={"name": "staff", "options": "--rename 'years=age' --allow rows"},
+       varies=["files"])
+    do("source inputs", sources=["staff"], varies=["inputs"])
+    do("source drop", name="staff")
+    do("source drop", name="staff", fails="not_found")
+
+
+@scenario
 def history(do):
     [tag] = do("tag create", name="v1")
     commit = set_age(do, "main", 31)
@@ -280,15 +291,15 @@ def maintenance(do):
     do("fence clear", branch="main")
     do("fence log")
     do("recovery list")
-    do("requests list")
-    do("requests cancel", id="ended", fails="not_found")
+    do("activity list")
+    do("activity cancel", id="ended", fails="not_found")
     do("transaction list")
     do("transaction settle", transaction="01ARZ3NDEKTSV4RRFFQ69G5FAV", yes=True)
     do("optimize", all=True)
     do("cleanup", keep=1, yes=True)
     do("erase", node=["Person", "Bob"], yes=True)
     do("erasures")
-    do("verify", deep=True)
+    do("verify")
     do("doctor", varies=["graph", "state_bytes", "archive_bytes"])
 
 

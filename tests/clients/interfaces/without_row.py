@@ -4,10 +4,9 @@
 COMMANDS_WITHOUT_ROW = {
     "they run until they are stopped": ["serve", "studio", "mcp", "shell", "work run"],
     "they edit or check configuration files": ["policy", "identity", "cluster", "queries"],
+    "it runs `source inputs` and `load` on the files of the client": ["refresh"],
     "it is short for `branch merge`": ["merge"],
-    "it is a clearer name for `requests`": ["activity"],
     "they describe the program": ["version", "completion", "manual", "help"],
-    "there is no graph yet; each interface has its own way to create one": ["init"],
     "they open several graphs; a server has the endpoints multi_graph and multi_graph_recover": [
         "transaction run", "transaction recover"],
 }

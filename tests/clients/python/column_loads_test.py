@@ -16,6 +16,7 @@ import zoneinfo
 
 import braid
 from python_case import FolderCase
+from refresh_case import accepting
 from tiers import FIRST, extended, sized
 import data_tools
 
@@ -221,7 +222,7 @@ class Jobs(LoadCase):
                              {"k": old[noted]["k"]})
             with warnings.catch_warnings():
                 warnings.filterwarnings("ignore", ".*word", braid.LoadWarning)
-                side.load(data, kind, mode=mode, **options)
+                accepting(side.load, data, kind, mode=mode, **options)
             if not FIRST:
                 self.check(side, kind, models[mode], identity)
             graph.merge(side)

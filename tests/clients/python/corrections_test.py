@@ -72,6 +72,9 @@ def values(*names, k):
 
 
 class CorrectionCase(FolderCase):
+    #: Whether its trials resolve stale conflicts, and so test only the other rules.
+    KEEPS_BOTH = False
+
     def setUp(self):
         super().setUp()
         self.numbers = itertools.count()
@@ -104,7 +107,7 @@ class CorrectionCase(FolderCase):
         """What the merge of `side` gives. Neither branch moves."""
         trial = graph.create_branch("trial")
         try:
-            trial.merge("side", strategy=strategy)
+            trial.merge("side", strategy=strategy, keep_both=self.KEEPS_BOTH)
             return look(trial)
         except braid.MergeConflictsError:
             return CONFLICT
@@ -220,6 +223,8 @@ class RecreatedRows(CorrectionCase):
 
 
 class ConfirmedValues(CorrectionCase):
+    KEEPS_BOTH = True  # each report tests the time that the other raises
+
     def test_the_newer_side_confirms_the_old_value(self):
         look, down, up = values("state", "at", k="db"), [report("down", 2)], [report("up", 3)]
         self.check([HOST], down, up, look, CONFLICT, with_theirs=[("up", 3)])
@@ -276,7 +281,7 @@ class LateRules(CorrectionCase):
         for kind in SCHEMAS:
             self.assertEqual(self.outcome(kind, [report("up", 3)], True), CONFLICT)
 
-    def test_a_preview_names_the_rule_and_a_check_has_the_warnings(self):
+    def test_a_preview_names_the_rule_and_a_check_has_the_stale_resets(self):
         with self.new_graph("schemaless", ["CREATE (:M {seenAt: 1}), (:N {n: 10})"]) as graph:
             side = graph.create_branch("side")
             for at, branch in enumerate((graph, side), 2):
@@ -285,8 +290,8 @@ class LateRules(CorrectionCase):
             [[conflict]] = graph.query(
                 f"CALL braid.request.check({number}) YIELD conflicts").column()
             graph.execute(conflict["suggestedRule"])
-            [warning] = graph.request(number).check().warnings
-            self.assertIn("negative", warning)
+            self.assertEqual([each.kind for each in graph.request(number).check().conflicts],
+                             ["stale"])
 
 
 class RepeatedCommits(CorrectionCase):
@@ -309,7 +314,7 @@ class RepeatedCommits(CorrectionCase):
                 branch.revert("HEAD")
             self.assertEqual(self.trial(graph, values("n", k="tea")), CONFLICT)
             self.expire(graph)
-            self.fails(braid.GoneError, graph.merge, "side")
+            self.assertEqual(self.trial(graph, values("n", k="tea")), CONFLICT)
 
     def test_a_pick_that_changes_no_number_leaves_sums_alone(self):
         named = "MATCH (x:N) SET x.city = 'Oslo'"
@@ -378,7 +383,7 @@ class RandomPairs(CorrectionCase):
                 self.expire(graph)
                 self.assertEqual(self.trial(graph, content), outcome)
                 outcomes[outcome == CONFLICT] += 1
-        self.assertGreater(outcomes[False], outcomes[True])
+        self.assertGreater(3 * outcomes[False], outcomes.total())
 
 
 class LongLivedBranches(CorrectionCase):

@@ -181,11 +181,11 @@ class Ids(BranchesCase):
                 self.assertEqual(self.rows("MATCH (p:P) RETURN properties(p), COUNT { (p)--() }"),
                                  [({"n": 1}, 0)])
 
-    def test_a_statement_that_merges_warns_of_lost_increments(self):
+    def test_a_statement_that_merges_refuses_to_lose_an_increment(self):
         one, _ = self.start("CREATE (:P {n: 1})")
         for graph in (self.graph, one):
             graph.execute("MATCH (p) SET p.n = p.n + 1")
-        with self.assertWarnsRegex(Warning, "P.n to the same number.*if it is a counter"):
+        with self.assertRaisesRegex(braid.MergeConflictsError, "both sides computed"):
             self.graph.execute("CALL braid.branch.merge('one')")
 
     def test_without_branches_rows_keep_the_order_of_creation(self):

@@ -6,6 +6,7 @@ import contextlib
 import datetime as dt
 import gzip
 import io
+import json
 import os
 import pickle
 import signal
@@ -14,6 +15,8 @@ import subprocess
 import sys
 import time
 import unittest
+import urllib.error
+import urllib.request
 import warnings
 from decimal import Decimal
 from unittest import mock
@@ -61,6 +64,77 @@ class LoadCase(FolderCase):
         return text
 
 
+class DecisionTest(LoadCase):
+    """A schemaless graph infers by the same rule in every interface."""
+
+    TABLES = (("customers.csv", "id,name\n1,Ada\n2,Bob\n"),
+              ("orders.csv", "id,customer_id\n7,2\n8,2\n9,1\n"))
+    EDGES = "MATCH (o:Order)-[:HasCustomer]->(c) RETURN o.id, c.name ORDER BY o.id"
+
+    def setUp(self):
+        super().setUp()
+        data = self.write(dict(self.TABLES))
+        self.files = [data / name for name, _ in self.TABLES]
+        self.cli("init", "g", "--schemaless")
+        self.url = self.serve(self.path).url
+        self.graph = self.enterContext(braid.open(self.url))
+
+    def post(self, target, body):
+        request = urllib.request.Request(f"{self.url}/graphs/g/{target}", body,
+                                         {"Content-Type": "text/csv"})
+        with urllib.request.urlopen(request, timeout=TIMEOUT) as response:
+            return json.load(response)
+
+    def edges_by_interface(self, *, declines):
+        found = {}
+        for name in "python", "command", "http":
+            view = self.graph.create_branch(f"{name}-{declines}")
+            if name == "python":
+                view.load(self.files, infer=False if declines else None)
+            elif name == "command":
+                self.cli("load", "g", "--branch", view.branch, *["--no-infer"] * declines,
+                         "--data", *self.files)
+            for file in self.files * (name == "http"):
+                self.post(f"load/file?branch={view.branch}&name={file.name}"
+                          + "&infer=false" * declines, file.read_bytes())
+            self.assertEqual(view.query("MATCH (n) RETURN count(*)").scalar(), 5)
+            found[name] = view.query(self.EDGES).fetchall()
+        return list(found.values())
+
+    def test_every_interface_gives_the_same_edges(self):
+        self.assertEqual(self.edges_by_interface(declines=False),
+                         [[(7, "Bob"), (8, "Bob"), (9, "Ada")]] * 3)
+
+    def test_a_caller_who_declines_gets_no_edges(self):
+        self.assertEqual(self.edges_by_interface(declines=True), [[]] * 3)
+
+    def test_a_table_of_a_dictionary_is_loaded_once_for_its_key(self):
+        for number, options in enumerate([{}, {"infer": True}, {"infer": False}]):
+            view = self.graph.create_branch(f"b{number}")
+            receipts = [view.load({"notes": [{"text": "a"}, {"text": "a"}]}, key=f"k{number}",
+                                  **options) for _ in range(2)]
+            self.assertEqual([each.replayed for each in receipts], [False, True])
+            self.assertEqual(view.query("MATCH (n:Note) RETURN count(*)").scalar(), 2)
+
+    def test_inference_keeps_the_type_of_edges_that_were_loaded_without_it(self):
+        files = [self.files[0], self.write({"knows.csv": "from,to,w\n1,2,5\n"}) / "knows.csv"]
+        self.graph.load(files, infer=False)
+        self.graph.load(files, mode="merge")
+        self.write({"knows.csv": "from,to,w\n2,1,6\n"})
+        self.graph.load(files[1])
+        self.assertEqual(self.graph.query("MATCH ()-[e]->() RETURN type(e), e.w ORDER BY e.w")
+                         .fetchall(), [("knows", 5), ("knows", 6)])
+
+    def test_a_second_load_over_http_conflicts_unless_it_merges(self):
+        target, names_of = "load/file?type=Customer", "MATCH (c) RETURN c.name"
+        self.assertEqual(self.post(target, b"id,name\n1,Ada\n")["mode"], "append")
+        with self.fails(urllib.error.HTTPError, self.post, target, b"id,name\n1,Eve\n") as refused:
+            self.assertIn(b"key_conflict", refused.read())
+        self.assertEqual(self.graph.query(names_of).column(), ["Ada"])
+        self.post(f"{target}&mode=merge", b"id,name\n1,Eve\n")
+        self.assertEqual(self.graph.query(names_of).column(), ["Eve"])
+
+
 class PlacesTest(LoadCase):
     def test_files_and_frames_are_planned(self):
         graph, data = self.create(), self.write(FILES)
@@ -98,7 +172,7 @@ class PlacesTest(LoadCase):
 
     def test_messages_name_a_file_whose_rows_have_types(self):
         graph = self.create(SCHEMA)
-        file = self.write({"items.csv": "type,name,age\nPerson,Ada,1\nPerson,Bo,x\n"}) / "items.csv"
+        file = self.write({"rows.csv": "type,name,age\nPerson,Ada,1\nPerson,Bo,x\n"}) / "rows.csv"
         error = self.fails(braid.TypeCheckError, graph.load, file)
         bad, = graph.load(file, skip_bad_rows=True).bad_rows
         self.assertEqual([error.details["file"], error.response["bad_rows"][0]["file"],
@@ -116,6 +190,16 @@ class PlacesTest(LoadCase):
         graph.load([{"id": 1, "day": later}, {"id": 2, "customer_id": 1}, {"id": 3, "day": None}],
                    "Order", mode="merge")
         self.assertEqual(list(graph.query(ORDERS)), [(later, "Bob"), (DAY, "Ada"), (None, "Ada")])
+
+    def test_rows_and_records_give_a_typed_graph_the_same_values(self):
+        data = {"text": b"caf\xc3\xa9", "data": b"\xff", "day": DAY, "big": float("nan"),
+                "doc": {"$date": "x", "at": DAY}}
+        graph = self.create(SCHEMA)
+        graph.load([{"n": 1, **data}], "Item")
+        graph.load([{"type": "Item", "data": {"n": 2, **data}}])
+        self.assertEqual(
+            graph.query("MATCH (i:Item) RETURN i.text, i.data, i.day, i.big, i.doc").fetchall(),
+            [("café", b"\xff", DAY, None, {"$date": "x", "at": "2024-03-05"})] * 2)
 
     def test_a_failed_load_keeps_its_warnings(self):
         graph = self.create()
@@ -247,9 +331,11 @@ class FilesTest(LoadCase):
             graph.load(data / "knows.csv")
             self.assertEqual(list(graph.query(KNOWS)), [("Ada", "Bob", 2020)])
 
-    def test_types_in_the_rows_come_before_the_file_name(self):
+    def test_the_file_name_comes_before_a_column_type_but_not_before_a_label(self):
         graph = self.create(SCHEMA)
-        graph.load(self.write({"items.csv": "type,name\nPerson,Ada\n"}) / "items.csv")
+        file = self.write({"items.csv": "type,name\nPerson,Ada\n"}) / "items.csv"
+        self.assertIn("Item", str(self.fails(braid.TypeCheckError, graph.load, file)))
+        graph.load(file, rename={"type": ":LABEL"})
         self.assertEqual(names(graph), ["Ada"])
 
     def test_an_open_file_keeps_its_name(self):
@@ -268,12 +354,12 @@ class FilesTest(LoadCase):
             self.assertEqual(names(graph), [person])
             self.assertIn("README.txt", self.take_warnings())
 
-    def test_partitions_give_columns_to_a_directory_only(self):
+    def test_partitions_give_columns_to_a_directory_and_to_a_file(self):
         data = self.write({"year=2020/part-0.csv": "name,age\nAda,1\n"})
-        for given, year in [(data, 2020), (data / "year=2020/part-0.csv", None)]:
+        for given in data, data / "year=2020/part-0.csv":
             graph = self.create()
             graph.load(given, "Person")
-            self.assertEqual(graph.query("MATCH (p) RETURN p.year").scalar(), year)
+            self.assertEqual(graph.query("MATCH (p) RETURN p.year").scalar(), 2020)
 
     def test_rdf(self):
         graph = self.create()
@@ -309,12 +395,6 @@ class FramesTest(LoadCase):
         frame = SHOP["customers"]
         for data, name in [(frame, "A"), ([braid.Input(frame, "A")], None), ({"A": frame}, None)]:
             self.assertEqual(self.create().load(data, name, infer=True).plan[0].file, "A")
-
-    def test_a_key_that_was_used_for_records_replays(self):
-        graph, record = self.create(), {"id": 9, "day": DAY}
-        graph.load({"Order": SHOP["orders"]})
-        graph.load([{"id": 9, "data": record, "type": "Order"}], key="k")
-        self.assertTrue(graph.load([record], "Order", key="k").replayed)
 
     def stored(self, data, **options):
         graph = self.create()
@@ -352,9 +432,8 @@ class FramesTest(LoadCase):
             self.assertEqual(graph.load([{"v": 1}], "A", memory=64 << 20).nodes_inserted, 1)
             self.fails(braid.InvalidError, graph.load, [{"v": 2}], "A", memory=63 << 20)
 
-    def test_a_large_row_gets_more_memory_than_its_frame_suggests(self):
-        with mock.patch("braid._loading._SMALL_LOAD_ROWS", 0):
-            row, = self.stored(pd.DataFrame({"v": ["x" * (19 << 20)]}))
+    def test_a_frame_with_a_large_row_loads(self):
+        row, = self.stored(pd.DataFrame({"v": ["x" * (19 << 20)]}))
         self.assertEqual(len(row["v"]), 19 << 20)
 
     def test_an_odd_column_keeps_its_values_and_leaves_the_others_in_arrow(self):
@@ -382,15 +461,6 @@ class FramesTest(LoadCase):
             self.assertEqual("index" in self.take_warnings(), warns)
         self.assertEqual(self.stored(frame.set_axis(["a"]), infer=True)[0]["index"], "a")
         self.assertEqual(list(frame), ["n", "v"])
-
-    def test_a_key_that_was_used_for_a_whole_frame_replays(self):
-        graph, sink = self.create(), io.BytesIO()
-        frame = pd.DataFrame({"n": range(600), "text": WIDE})
-        table = pa.Table.from_pandas(frame, preserve_index=False)
-        with pa.ipc.new_stream(sink, table.schema) as writer:
-            writer.write(table)
-        graph.load(sink.getvalue(), "Row", key="k")
-        self.assertTrue(graph.load(frame, "Row", key="k").replayed)
 
     def test_a_frame_without_a_name(self):
         graph = self.create()

@@ -56,7 +56,7 @@ class SuggestedRules(AdviceCase):
                     self.assertEqual(
                         statement, f"CREATE CONSTRAINT FOR (n:N) REQUIRE n.{name} MERGES BY {rule}")
                     self.graph.on("one").execute(statement)
-                    self.graph.merge("one")
+                    self.graph.merge("one", keep_both=True)
                     self.assertEqual(self.rows(f"MATCH (n) RETURN n.{name}"), [(result,)])
 
     def test_other_values_get_no_suggestion(self):
@@ -78,7 +78,7 @@ class SuggestedRules(AdviceCase):
     def test_names_stay_text(self):
         self.diverge("`a``) count`", 0, 1, 2, label="`x:y`` z`")
         self.graph.execute(self.suggested())
-        self.graph.merge("one")
+        self.graph.merge("one", keep_both=True)
         self.assertEqual(self.rows("MATCH (n) RETURN properties(n)"), [({"a`) count": 3},)])
 
     def test_an_edge_gets_one_in_the_text_of_a_merge_and_of_a_check(self):
@@ -90,27 +90,6 @@ class SuggestedRules(AdviceCase):
                       ["request", "check", self.path, "1"]):
             self.assertIn("  if this is a counter, declare a merge rule:\n    CREATE CONSTRAINT "
                           "FOR ()-[r:KNOWS]-() REQUIRE r.hits MERGES BY SUM\n", self.shown(*words))
-
-
-class NegativeSums(AdviceCase):
-    def spend(self, base, ours, theirs):
-        [one] = self.start("CREATE CONSTRAINT FOR (n:N) REQUIRE n.v MERGES BY SUM",
-                           f"CREATE (:N {{v: {base}}})", branches=["one"])
-        self.graph.execute(f"MATCH (n) SET n.v = {ours}")
-        one.execute(f"MATCH (n) SET n.v = {theirs}")
-        return self.plan()
-
-    def test_a_check_and_a_merge_warn_without_blocking(self):
-        found = self.spend(10, 3, 4)
-        self.assertTrue(found["ready"])
-        [warning] = found["warnings"]
-        self.assertRegex(warning, r"N\.v .*base 10, ours 3, theirs 4, result -3")
-        self.assertIn(f"warning: {warning}\n", self.shown("request", "check", self.path, "1"))
-        self.assertEqual(self.graph.command("branch merge", source="one")["warnings"], [warning])
-
-    def test_there_is_no_warning_for_zero_or_after_a_negative_side(self):
-        for values in ((10, 5, 5), (10, -1, 4), (-5, -6, -7)):
-            self.assertNotIn("warnings", self.spend(*values), values)
 
 
 class DuplicatesInALargeTarget(AdviceCase):

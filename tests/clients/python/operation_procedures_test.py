@@ -49,10 +49,23 @@ class CallTest(LocalCase):
         error = self.fails(braid.MergeConflictsError, values, self.graph, "cherryPick('leaf')")
         self.assertEqual(json.loads(error.details["result"])["conflicts"][0]["theirs"], 3)
 
-    def test_a_request_without_a_title_is_shown_the_option(self):
+    def test_a_dry_run_of_a_merge_has_the_members_of_the_command_and_commits_nothing(self):
+        self.draft()
+        result = self.graph.command("branch merge", source="draft", dry_run=True)
+        for call in ("previewMerge('draft')", "merge('draft', {dryRun: true})",
+                     "merge('draft', {dry_run: true})"):
+            rows = self.graph.execute(f"CALL braid.branch.{call} "
+                                      "YIELD outcome, sourceCommit, base, changes RETURN *")
+            row, = rows
+            self.assertEqual([row["outcome"], row["sourceCommit"], row["base"], row["changes"]],
+                             ["fast_forward", result["source"], result["base"],
+                              [{"type": "Person", "inserted": 0, "updated": 1, "deleted": 0}]])
+        self.assertEqual(self.graph.query(AGE).column(), [36])
+
+    def test_a_request_without_a_title_names_the_missing_option(self):
         self.draft()
         error = self.fails(braid.InvalidError, values, self.graph, "request.open('draft', 'main')")
-        self.assertIn("{title: '...'}", error.details["remedy"])
+        self.assertEqual(error.details["field"], "title")
         self.assertEqual(values(self.graph, "request.open('draft', 'main', {title: '...'})"), [1])
 
     def test_a_write_that_changes_no_branch_has_a_whole_receipt(self):
@@ -186,7 +199,7 @@ class CallTest(LocalCase):
             "tag.create('v', {as: 'root'})": '"as" is unknown',
             "tag.create('v', {name: 'w'})": "is an argument",
             "branch.join('main', {dryrun: true})": "dry_run",
-            "branch.resolve('c')": "one of `ours`, `theirs` and `value`",
+            "branch.resolve('c')": "one of `ours`, `theirs`, `both` and `value`",
         }.items():
             self.assertIn(expected, str(self.fails(braid.InvalidError, values, self.graph, text)))
         self.fails(braid.InvalidError, self.graph.query, "CALL braid.tag.create('v')")

@@ -14,6 +14,7 @@ import warnings
 
 import braid
 from branches_case import BranchesCase
+from refresh_case import accepting
 from tiers import extended
 import data_tools
 
@@ -74,9 +75,9 @@ class LaterLoads(PlanCase):
         paths = self.files(SHOP)
 
         def refresh(customers, orders, **options):
-            paths[0].write_text("id,name\n" + customers.replace(" ", "\n"))
-            paths[1].write_text("id,customer_id\n" + orders.replace(" ", "\n"))
-            self.graph.load(paths, mode="refresh", **options)
+            paths[0].write_text("id,name\n" + customers.replace(" ", "\n") + "\n")
+            paths[1].write_text("id,customer_id\n" + orders.replace(" ", "\n") + "\n")
+            accepting(self.graph.load, paths, mode="refresh", **options)
             return [tuple(row) for row in self.graph.query(BUYERS)]
 
         for _ in self.graphs(paths):
@@ -134,7 +135,8 @@ class LaterLoads(PlanCase):
             self.assertIsNone(self.load(later, mode="merge").commit)
             self.load({"knows": "who,whom,since bob,ann,4 ann,bob,1"}, mode="merge")
             self.assertEqual(self.rows(text), [("ann", 1), ("ann", 3), ("bob", 4)])
-            self.load(later)
+            self.assertRaisesRegex(braid.KeyConflictError, "already has", self.load, later)
+            self.load(later, source="again")
             self.assertIn("added again", self.said)
 
     def test_two_branches_that_disagree_conflict(self):
@@ -246,8 +248,7 @@ class LaterLoads(PlanCase):
             self.start(schema=schema, branches=())
             edges = {"HasCustomer": "from,to 11,1"}
             self.load(SHOP | edges)
-            self.load(edges, mode="merge", dry_run=True)
-            self.assertIn("added again", self.said)
+            self.assertRaisesRegex(braid.InvalidError, "no key", self.load, edges, mode="merge")
             with self.assertRaisesRegex(braid.InvalidError, "stored rows have HasCustomer edges"):
                 self.load({"orders": "id,customer_id 11,2"}, mode="merge")
             self.load({"orders": "id,customer_id 11,2"}, mode="merge", infer=True)

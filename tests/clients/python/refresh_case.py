@@ -16,6 +16,16 @@ ROWS = "MATCH (f:Firm) RETURN f.id, f.name, f.summary ORDER BY f.id"
 OWNS = "MATCH (a)-[o:Owns]->(b) RETURN a.id, b.id, o.share, o.checked ORDER BY a.id, b.id, o.share"
 
 
+def accepting(load, *arguments, **options):
+    """Calls the function again with the id of a doubtful version."""
+    try:
+        return load(*arguments, **options)
+    except braid.PreconditionFailedError as error:
+        if "accept" not in error.details:
+            raise
+        return load(*arguments, accept=error.details["accept"], **options)
+
+
 class RefreshCase(FolderCase):
     schema = None
 
@@ -39,10 +49,10 @@ class RefreshCase(FolderCase):
         return (graph or self.graph).load(self.file(name, text), type, **options)
 
     def refresh(self, text=FIRMS, name="firms.csv", type="Firm", graph=None, **options):
-        return self.load(text, name, type, graph, mode="refresh", **options)
+        return accepting(self.load, text, name, type, graph, mode="refresh", **options)
 
     def owns(self, text, name="owns.csv", mode="refresh"):
-        return self.load("source,target,share\n" + text, name, "Owns", mode=mode)
+        return accepting(self.load, "source,target,share\n" + text, name, "Owns", mode=mode)
 
     def rows(self, text=ROWS, graph=None):
         return [tuple(row) for row in (graph or self.graph).query(text).fetchall()]

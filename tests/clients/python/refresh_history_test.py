@@ -7,7 +7,7 @@ import random
 import unittest
 
 import braid
-from refresh_case import FEBRUARY, JANUARY, RefreshCase, Typed
+from refresh_case import FEBRUARY, JANUARY, RefreshCase, Typed, accepting
 from tiers import sized
 
 SEEDS = int(os.environ.get("BRAID_REFRESH_SEEDS", sized("4", "30")))
@@ -40,6 +40,14 @@ class History(RefreshCase):
         self.february()
         self.graph.merge(draft, delete_source=True)
         self.expire()
+        self.assert_both_files_are_followed()
+
+    def test_a_merged_version_that_the_file_has_taken_back_is_corrected(self):
+        draft = self.graph.create_branch("draft")
+        self.january(CHANGED, draft)
+        self.january(CHANGED)
+        self.january(JANUARY)
+        self.graph.merge(draft)
         self.assert_both_files_are_followed()
 
     def test_a_load_beside_a_merged_refresh_is_adopted(self):
@@ -105,7 +113,7 @@ class RandomHistory(RefreshCase):
         ids = range(10 * number, 10 * number + 6)
         rows = [(id, chance.choice("aab")) for id in sorted(chance.sample(ids, 5))]
         text = "id,name\n" + "".join(f"{id},{name}\n" for id, name in rows)
-        commit = self.load(text, f"firms_{number}.csv", graph=graph, mode=mode).commit
+        commit = accepting(self.load, text, f"firms_{number}.csv", graph=graph, mode=mode).commit
         self.assertEqual([row[:2] for row in self.rows(graph=graph) if row[0] in ids], rows)
         return [commit] if commit else []
 

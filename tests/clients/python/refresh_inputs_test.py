@@ -11,7 +11,7 @@ from refresh_case import FEBRUARY, FIRMS, JANUARY, RefreshCase, Typed
 class Inputs(RefreshCase):
     def months(self, mode):
         for name, text in ("firms_jan.csv", JANUARY), ("firms_feb.csv", FEBRUARY):
-            self.load(text, name, mode=mode)
+            self.load(text, name, mode=mode, source=name)
 
     def assert_each_month_drops_only_its_rows(self):
         self.refresh("id,name\n3,C\n", "firms_feb.csv")
@@ -74,22 +74,9 @@ class Inputs(RefreshCase):
         self.refresh("id,name\n1,Alder\n2,Birch\n")
         self.assertEqual([row[1] for row in self.rows()], ["Alder Ltd", "Birch"])
 
-    def test_a_file_with_a_new_name_needs_the_previous_one(self):
-        self.load(FIRMS, "firms_2026.csv")
-        newer = "id,name\n1,Alder\n2,Birch plc\n"
-        self.refresh(newer, "firms_2027.csv")
-        self.assertEqual((self.ids(), self.has_warning("new input")), ([1, 2, 3], True))
-        self.refresh(newer, "firms_2027.csv", previous=self.file("old.csv", FIRMS))
-        self.assertEqual([row[1] for row in self.rows()], ["Alder", "Birch plc"])
-
-    def test_a_source_continues_the_file_that_was_loaded(self):
-        self.load()
-        self.refresh("id,name\n1,Alder\n2,Birch\n", source="register")
-        self.assertEqual(self.ids(), [1, 2])
-
     def test_a_row_that_leaves_one_file_loses_its_columns(self):
         self.load()
-        self.refresh("id,summary\n1,one\n2,two\n", "summaries.csv")
+        self.refresh("id,summary\n1,one\n2,two\n", "summaries.csv", source="summaries")
         self.refresh("id,summary\n1,one\n", "summaries.csv")
         self.refresh("id,name\n1,Ash\n2,Birch\n")
         self.assertEqual(self.rows(), [(1, "Ash", "one"), (2, "Birch", None)])
@@ -102,20 +89,8 @@ class Inputs(RefreshCase):
         self.refresh(FEBRUARY, "firms_feb.csv")
         self.assertEqual(self.ids(), [2, 3, 4])
 
-    def test_a_file_in_another_folder_is_a_copy_if_it_repeats_most_rows(self):
-        self.load(FIRMS, "v1/firms.csv")
-        self.refresh("id,name\n1,Alder\n2,Birch\n4,Damson\n", "v2/firms.csv")
-        self.assertEqual((self.ids(), self.has_warning("newer copy")), ([1, 2, 4], True))
-        self.refresh("id,name\n4,Damson\n5,Elm\n6,Fir\n", "march/firms.csv")
-        self.assertEqual(self.ids(), [1, 2, 4, 5, 6])
-
-    def test_rows_that_are_carried_over_make_no_copy(self):
-        self.load("id,name\n" + "".join(f"{i},x\n" for i in range(10)), "jan/firms.csv")
-        self.refresh("id,name\n8,x\n9,x\n10,x\n", "feb/firms.csv")
-        self.assertEqual(self.ids(), list(range(11)))
-
     def test_a_relative_path_begins_at_the_working_directory(self):
-        for month, text, mode in ("jan", JANUARY, "append"), ("feb", FEBRUARY, "refresh"):
+        for month, text, mode in ("jan", JANUARY, "append"), ("feb", FEBRUARY, "append"):
             with contextlib.chdir(self.file(f"{month}/firms.csv", text).parent):
                 self.graph.load("firms.csv", "Firm", mode=mode)
         self.assertEqual(self.ids(), [1, 2, 3, 4])
@@ -136,12 +111,10 @@ class Inputs(RefreshCase):
         self.refresh_folder(part_e=[1, 2, 3, 5, 6])
         self.assertEqual((self.ids(), self.has_warning("stay")), ([1, 2, 3, 5, 6], False))
 
-    def test_a_file_that_leaves_a_directory_keeps_its_rows_until_it_is_emptied(self):
-        self.refresh_folder(january=[1, 2])
-        self.refresh_folder(february=[3, 4])
-        self.assertEqual((self.ids(), self.has_warning("left this")), ([1, 2, 3, 4], True))
-        self.refresh("id,name\n", "firms/january.csv", allow_empty=True)
-        self.assertEqual(self.ids(), [3, 4])
+    def test_a_file_that_leaves_a_directory_takes_its_rows(self):
+        self.refresh_folder(january=[1, 2], february=[3, 4], march=[5])
+        self.refresh_folder(february=[3, 4], march=[5])
+        self.assertEqual(self.ids(), [3, 4, 5])
 
     def test_an_edited_copy_of_another_actor_is_a_correction(self):
         self.load()
@@ -157,21 +130,23 @@ class Inputs(RefreshCase):
 
     def test_another_file_keeps_its_columns(self):
         self.load()
-        self.load("id,summary\n1,from a file\n", "summaries.csv", mode="merge")
+        self.load("id,summary\n1,from a file\n", "summaries.csv", mode="merge", source="more")
         self.refresh("id,name\n1,Alder plc\n2,Birch\n")
         self.assertEqual(self.rows(), [(1, "Alder plc", "from a file"), (2, "Birch", None)])
         self.refresh("id,summary\n1,newer\n", "summaries.csv")
         self.assertEqual(self.rows()[0], (1, "Alder plc", "newer"))
 
-    def test_without_history_nothing_is_deleted(self):
+    def test_a_source_whose_load_has_expired_is_doubtful(self):
         old = self.file("old.csv", FIRMS)
         self.load()
         self.set(1, "f.name = 'Alder Ltd'")
         self.expire()
         newer = "id,name\n1,Alder\n2,Birch plc\n4,Damson\n"
+        error = self.fails(braid.PreconditionFailedError, self.load, newer, mode="refresh")
+        self.assertIn("cannot be restored", error.message)
         error = self.fails(braid.MergeConflictsError, self.refresh, newer)
         self.assertEqual(len(error.conflicts), 2)
-        self.refresh(newer, previous=old)
+        self.load(newer, mode="refresh", previous=old)
         self.assertEqual([row[1] for row in self.rows()], ["Alder Ltd", "Birch plc", "Damson"])
 
 
@@ -182,42 +157,18 @@ class Frames(RefreshCase):
         rows = [{"id": id, **(values or {"name": "x"})} for id in ids]
         self.graph.load(rows, "Firm", mode=mode, **({"source": source} if source else {}))
 
-    def months(self, mode):
-        self.table([1, 2, 3], mode)
-        self.table([4, 5, 6], mode)
-        self.table([4, 5])
-        self.table([2, 3])
-        self.assertEqual(self.ids(), [2, 3, 4, 5])
-
-    def test_months_that_were_loaded(self):
-        self.months("append")
-
-    def test_months_that_were_refreshed(self):
-        self.months("refresh")
-        self.assertTrue(self.has_warning("new input"))
-
-    def test_one_table_replaces_the_batches_that_it_repeats(self):
+    def test_a_table_replaces_all_batches_of_its_name(self):
         for ids in [1, 2, 3], [4, 5, 6], [9]:
             self.table(ids, "append")
-        self.table([1, 2, 5, 6])
-        self.assertEqual(self.ids(), [1, 2, 5, 6, 9])
+        self.table([1, 2, 4, 5, 6])
+        self.assertEqual(self.ids(), [1, 2, 4, 5, 6])
 
-    def test_a_table_that_repeats_few_rows_needs_a_source(self):
+    def test_a_table_with_other_rows_is_doubtful(self):
         self.table([1, 2, 3])
-        self.fails(braid.InvalidError, self.table, [3, 4, 5])
-        self.table([3, 4, 5], source="Firm")
-        self.assertEqual(self.ids(), [3, 4, 5])
-
-    def test_a_few_rows_do_not_replace_a_large_table(self):
-        self.table(range(20))
-        self.fails(braid.InvalidError, self.table, [18, 19, 20])
-        self.assertEqual(len(self.ids()), 20)
-
-    def test_another_table_in_the_dictionary_changes_nothing(self):
-        for ids in [1, 2, 3], [4, 5, 6]:
-            self.graph.load({"Firm": [{"id": id} for id in ids], "Note": [{"text": "x"}]},
-                            mode="refresh")
-        self.assertEqual((self.ids(), self.has_warning("new input")), ([1, 2, 3, 4, 5, 6], True))
+        self.fails(braid.PreconditionFailedError, self.table, [4, 5, 6])
+        self.table([4, 5, 6], source="more")
+        self.table([1, 2])
+        self.assertEqual(self.ids(), [1, 2, 4, 5, 6])
 
     def test_a_list_replaces_each_batch(self):
         self.table([1, 2, 3], "append")
@@ -229,7 +180,7 @@ class Frames(RefreshCase):
     def test_what_is_loaded_between_refreshes_stays(self):
         self.table([1, 2, 3], source="Firm")
         self.table([1, 2, 3], "merge", name="corrected")
-        self.table([50], "append")
+        self.table([50], "append", source="own")
         self.table([1, 2, 3, 4], source="Firm")
         self.assertEqual([row[:2] for row in self.rows()],
                          [*((id, "corrected") for id in (1, 2, 3)), (4, "x"), (50, "x")])
@@ -243,10 +194,10 @@ class Frames(RefreshCase):
 
 
 class Labels(RefreshCase):
-    def test_a_source_does_not_double_its_rows_under_a_new_label(self):
-        self.refresh(name="firms_jan.csv", source="register")
-        self.fails(braid.InvalidError, self.refresh, name="firms_feb.csv", type=None,
-                   source="register")
+    def test_a_source_keeps_its_label_under_a_new_file_name(self):
+        self.refresh(name="firms.csv", type=None)
+        self.refresh(FIRMS + "4,Damson\n", "export (1).csv", type=None, source="firms")
+        self.assertEqual(self.rows("MATCH (n) RETURN labels(n), count(*)"), [(["Firm"], 4)])
 
     def test_a_new_label_stays(self):
         self.refresh(type=None)
@@ -270,11 +221,11 @@ class Labels(RefreshCase):
 
     def test_an_edge_list_is_measured_without_its_nodes(self):
         routes = "source,target\na,b\nc,d\n"
-        self.load(routes + "e,f\n", "v1/routes.csv", None)
-        self.refresh(routes + "e,g\n", "v2/routes.csv", None)
+        self.load(routes + "e,f\n", "routes.csv", None)
+        self.refresh(routes + "e,g\n", "routes.csv", None)
         self.assertEqual(self.rows("MATCH ()-->(b) RETURN b.id ORDER BY b.id"),
                          [("b",), ("d",), ("g",)])
-        self.assertIsNone(self.refresh(routes + "e,g\n", "v2/routes.csv", None).commit)
+        self.assertIsNone(self.refresh(routes + "e,g\n", "routes.csv", None).commit)
         self.assertFalse(self.has_warning("another input"))
 
     def test_rows_without_a_key_survive_a_dropped_and_an_added_column(self):
@@ -291,7 +242,7 @@ class Labels(RefreshCase):
         self.set(1, "f.name = 'Ash'")
         self.expire()
         self.assertEqual(len(self.refresh(dry_run=True).conflicts), 1)
-        self.assertTrue(self.has_warning("no longer knows"))
+        self.assertTrue(self.has_warning("cannot be restored"))
 
 
 class TypedInputs(Typed, Inputs):

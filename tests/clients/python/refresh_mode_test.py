@@ -12,7 +12,7 @@ from unittest import mock
 
 import braid
 from python_case import BRAID, TIMEOUT, FolderCase
-from refresh_case import FEBRUARY, FIRMS, JANUARY, OWNS, SCHEMA, RefreshCase, Typed
+from refresh_case import FEBRUARY, FIRMS, JANUARY, OWNS, SCHEMA, RefreshCase, Typed, accepting
 
 import services  # isort: skip
 
@@ -67,6 +67,8 @@ class Rows(RefreshCase):
             self.assertEqual((plan.nodes_inserted, plan.nodes_updated, plan.nodes_deleted),
                              (1, 1, 2))
             self.assertEqual((plan.commit, self.head()), (None, before))
+            self.assertEqual([(row["id"], row["changed"]) for row in plan.changed_rows],
+                             [("1", ["name"]), ("2", []), ("3", []), ("4", [])])
             self.refresh()
             self.assertEqual(self.ids(), [1, 2, 3])
 
@@ -90,19 +92,6 @@ class Rows(RefreshCase):
         self.set(1, "f.summary = 'kept'")
         self.refresh("id,name\n1,Alder\n")
         self.assertEqual(self.rows("MATCH (f:Firm) RETURN f.city, f.summary"), [(None, "kept")])
-        self.assertTrue(self.has_warning("city: the table lacks this column"))
-        self.assertFalse(self.has_warning("renamed"))
-
-    def test_a_renamed_column_is_told_the_option_that_keeps_its_values(self):
-        self.load()
-        renamed = FIRMS.replace("name", "city")
-        self.refresh(renamed)
-        self.assertTrue(self.has_warning('renamed to "city", refresh with rename={"city": "name"}'))
-        self.warned.clear()
-        self.refresh(renamed, rename={"city": "name"})
-        self.assertEqual(self.rows("MATCH (f:Firm {id: 1}) RETURN f.name, f.city"),
-                         [("Alder", None)])
-        self.assertFalse(self.has_warning("renamed"))
 
     def test_a_retry_gets_its_receipt(self):
         self.load()
@@ -114,23 +103,16 @@ class Rows(RefreshCase):
         self.assertEqual(self.ids(), [1, 2, 3])
         self.fails(braid.IdempotencyConflictError, self.refresh, key="k")
 
-    def test_an_empty_table_deletes_only_on_request(self):
+    def test_cleanup_removes_the_values_that_a_refresh_has_deleted(self):
+        self.load()
+        self.refresh(FIRMS + "4,Zebrawood\n")
         self.refresh()
-        self.refresh("id,name\n")
-        self.assertEqual((self.ids(), self.has_warning("no rows")), ([1, 2, 3], True))
-        self.refresh("id,name\n", allow_empty=True)
-        self.assertEqual(self.ids(), [])
-
-    def test_an_erased_row_returns_only_from_the_file(self):
-        self.refresh()
-        self.refresh("id,name\n1,Alder\n2,Birch\n3,Secret\n")
-        self.graph.command("erase", node=["Firm", "3"], yes=True)
-        self.refresh("id,name\n1,Alder\n2,Birch plc\n")
-        self.assertEqual(self.ids(), [1, 2])
+        self.expire()
         self.assertFalse([path for path in self.path.rglob("*")
-                          if path.is_file() and b"Secret" in path.read_bytes()])
-        self.refresh()
-        self.assertEqual(self.ids(), [1, 2, 3])
+                          if path.is_file() and b"Zebrawood" in path.read_bytes()])
+        self.set(1, "f.name = 'Ash'")
+        self.refresh("id,name\n1,Alder\n2,Beech\n")
+        self.assertEqual([row[1] for row in self.rows()], ["Ash", "Beech"])
 
     def test_a_repeated_key_is_refused(self):
         self.load()
@@ -152,7 +134,7 @@ class Rows(RefreshCase):
         def work(month):
             for last in 2, 3, 1:
                 rows = "".join(f"{month}{i},x\n" for i in range(last))
-                self.refresh("id,name\n" + rows, f"firms_{month}.csv")
+                self.refresh("id,name\n" + rows, f"firms_{month}.csv", source=f"month {month}")
 
         threads = [threading.Thread(target=work, args=(month,)) for month in (1, 2)]
         for thread in threads:
@@ -176,8 +158,16 @@ class Edges(RefreshCase):
     def test_next_month_does_not_update_the_edges_of_the_last(self):
         self.load()
         self.owns("1,2,10\n", "owns_jan.csv")
-        self.owns("1,2,20\n", "owns_feb.csv")
+        self.refresh("source,target,share\n1,2,20\n", "owns_feb.csv", "Owns", source="feb")
         self.assertEqual([row[2] for row in self.rows(OWNS)], [10, 20])
+
+    def test_a_file_of_edges_is_appended_again_only_as_another_source(self):
+        self.load()
+        self.owns("1,2,10\n", mode="append")
+        self.fails(braid.KeyConflictError, self.owns, "1,2,10\n", mode="append")
+        self.fails(braid.InvalidError, self.owns, "1,2,20\n", mode="merge")
+        self.load("source,target,share\n1,2,10\n", "owns.csv", "Owns", source="again")
+        self.assertEqual([row[2] for row in self.rows(OWNS)], [10, 10])
 
     def test_edges_are_not_doubled_without_history(self):
         self.load()
@@ -226,7 +216,7 @@ class Edges(RefreshCase):
 
     def test_an_edge_list_leaves_the_nodes_that_another_one_needs(self):
         def routes(month, text, mode):
-            self.load("source,target\n" + text, f"owns_{month}.csv", "Owns", mode=mode,
+            accepting(self.load, "source,target\n" + text, f"owns_{month}.csv", "Owns", mode=mode,
                       create_nodes=True, from_type="Firm", to_type="Firm")
 
         routes("jan", "1,2\n1,3\n1,4\n", "append")
@@ -242,6 +232,51 @@ class Edges(RefreshCase):
                   "Owns": self.file("owns.csv", "source,target\n1,2\n")}
         error = self.fails(braid.ConstraintViolationError, self.graph.load, tables, mode="refresh")
         self.assertIn("has left its file", error.message)
+
+
+class Answers(RefreshCase):
+    NEWER = "id,name\n1,Alder plc\n2,Birch plc\n3,Cedar plc\n4,Damson\n"
+
+    def setUp(self):
+        super().setUp()
+        self.load()
+        self.graph.execute("MATCH (f:Firm) SET f.name = f.name + ' Ltd'")
+
+    def names(self):
+        return [row[1] for row in self.rows()]
+
+    def test_each_conflict_gets_its_own_answer(self):
+        answers = {"Alder plc": braid.OURS, "Birch plc": braid.THEIRS, "Cedar plc": "Cedar SE"}
+        self.refresh(self.NEWER, resolve=lambda conflict: answers[conflict.theirs])
+        self.assertEqual(self.names(), ["Alder Ltd", "Birch plc", "Cedar SE", "Damson"])
+        self.assertIsNone(self.graph.refresh().commit)
+        self.fails(braid.NotFoundError, self.graph.conflicts)
+
+    def test_answers_outlast_a_cleanup_and_a_change_of_another_row(self):
+        self.fails(braid.MergeConflictsError, self.refresh, self.NEWER, strategy="manual")
+        self.assertEqual(self.graph.command("branch conflicts")["operation"], "refresh")
+        for conflict in self.graph.conflicts():
+            self.graph.resolve(conflict, braid.THEIRS)
+        self.graph.command("cleanup", keep=10, yes=True)
+        newest = self.NEWER.replace("Cedar plc", "Cedar AG")
+        error = self.fails(braid.MergeConflictsError, self.refresh, newest)
+        self.assertEqual([each.theirs for each in error.conflicts], ["Cedar AG"])
+        self.graph.resolve(error.conflicts[0], braid.OURS)
+        self.graph.refresh()
+        self.assertEqual(self.names(), ["Alder plc", "Birch plc", "Cedar Ltd", "Damson"])
+
+    def test_an_aborted_refresh_forgets_its_answers(self):
+        self.fails(braid.MergeConflictsError, self.refresh, self.NEWER, strategy="manual")
+        self.graph.resolve(self.graph.conflicts()[0], braid.THEIRS)
+        self.fails(braid.AlreadyExistsError, self.refresh, "source,target\n1,2\n", "owns.csv",
+                   "Owns", strategy="manual")
+        self.graph.abort_merge()
+        error = self.fails(braid.MergeConflictsError, self.graph.refresh)
+        self.assertEqual(len(error.conflicts), 3)
+
+
+class TypedAnswers(Typed, Answers):
+    pass
 
 
 class Branches(RefreshCase):
@@ -292,6 +327,7 @@ class Branches(RefreshCase):
         self.fails(braid.NotFoundError, self.graph.delete_branch, "-source")
         events = self.graph.command("outbox claim", consumer="c", changes=True)["events"]
         self.assertEqual({each["branch"] for each in events if each.get("rows")}, {"main"})
+        self.assertNotIn("-source", self.cli("projection", "changes", self.path))
 
     def test_a_protected_branch_gets_one_request(self):
         self.load()
@@ -321,7 +357,7 @@ class Branches(RefreshCase):
 
     def test_a_restored_backup_knows_the_files(self):
         self.refresh(JANUARY, "firms_jan.csv")
-        self.refresh(FEBRUARY, "firms_feb.csv")
+        self.refresh(FEBRUARY, "firms_feb.csv", source="february")
         self.expire()
         self.cli("backup", self.path, "saved")
         self.cli("restore", "saved", "restored")
@@ -379,7 +415,7 @@ class SharedStorage(RefreshCase):
                   mock.patch.dict(os.environ, service.env, BRAID_CACHE_DIR=str(self.folder / "a"))):
                 with braid.init(service.url("g")) as graph:
                     self.load(JANUARY, "firms_jan.csv", graph=graph)
-                    self.refresh(FEBRUARY, "firms_feb.csv", graph=graph)
+                    self.refresh(FEBRUARY, "firms_feb.csv", graph=graph, source="february")
                     graph.execute("MATCH (f:Firm {id: 4}) SET f.name = 'corrected'")
                     graph.command("cleanup", keep=1, yes=True)
                 os.environ["BRAID_CACHE_DIR"] = str(self.folder / "b")
@@ -424,18 +460,6 @@ class CommandLine(FolderCase):
     def cells(self, text):
         return [list(row.values())
                 for row in json.loads(self.cli("query", "g", "-e", text, "--json"))["rows"]]
-
-    def test_deletions_need_consent(self):
-        (self.folder / "firms.csv").write_text(FIRMS)
-        self.run_braid("init", "g", "--infer", "firms.csv")
-        refresh = "load", "g", "--data", "firms.csv", "--mode", "refresh"
-        (self.folder / "firms.csv").write_text(FIRMS + "4,Damson\n")
-        self.run_braid(*refresh)
-        (self.folder / "firms.csv").write_text("id,name\n1,Alder\n")
-        self.assertIn("3 rows have left the files", self.run_braid(*refresh, status=1).stderr)
-        self.assertEqual(self.cells("MATCH (f) RETURN count(*)"), [[4]])
-        self.run_braid(*refresh, "--yes")
-        self.assertEqual(self.cells("MATCH (f) RETURN count(*)"), [[1]])
 
     def test_the_advice_about_bad_rows_works_for_a_refresh(self):
         (self.folder / "firms.csv").write_text(FIRMS)

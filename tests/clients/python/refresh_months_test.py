@@ -11,6 +11,7 @@ import warnings
 
 import braid
 from python_case import FolderCase
+from refresh_case import accepting
 from tiers import sized
 import data_tools
 
@@ -145,12 +146,12 @@ class Months(FolderCase):
                 data = sources.write(self.folder, as_frames)
                 wanted, conflicts = merged(said, sources.said(), model)
                 try:
-                    graph.load(data, mode="refresh", infer=True)
+                    accepting(graph.load, data, mode="refresh", infer=True)
                     self.assertFalse(conflicts)
                 except braid.MergeConflictsError:
                     self.assertTrue(conflicts)
                     self.assert_equal(graph, model)
-                    graph.load(data, mode="refresh", infer=True, strategy="theirs")
+                    accepting(graph.load, data, mode="refresh", infer=True, strategy="theirs")
                 said, model = sources.said(), wanted
                 self.assert_equal(graph, model)
                 self.assertIsNone(graph.load(data, mode="refresh").commit)

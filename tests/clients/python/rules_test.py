@@ -37,16 +37,17 @@ class Rules(BranchesCase):
                         if result is None:
                             self.fails(braid.MergeConflictsError, side.merge, head)
                         else:
-                            side.merge(head)
+                            side.merge(head, keep_both=True)
                             self.assertEqual(self.rows(VALUE, side), [(result,)])
 
-    def test_equal_increments_are_reported_with_and_without_a_rule(self):
+    def test_equal_increments_add_up_with_a_rule_and_conflict_without(self):
         self.start("CREATE (:N {v: 1}), (:M {v: 1})")
         self.graph.execute(rule("SUM"))  # the branches are older than the rule
-        result = self.land("MATCH (n) SET n.v = n.v + 1")
-        self.assertEqual([[(each["type"], each["rule"], each["examples"][0]["result"])
-                           for each in found] for found in (result.combined, result.equal_updates)],
-                         [[("N", "sum", 3)], [("M", None, 2)]])
+        error = self.fails(braid.MergeConflictsError, self.land, "MATCH (n) SET n.v = n.v + 1")
+        self.assertEqual([(each.type, each.suggested_rule[-3:]) for each in error.conflicts],
+                         [("M", "SUM")])
+        [combined] = self.graph.merge("two", strategy="ours").combined
+        self.assertEqual((combined["type"], combined["examples"][0]["result"]), ("N", 3))
 
     def test_a_counter_has_every_increment_after_criss_cross_merges(self):
         for rows, rounds in ((1, 20), (4200, 2)):

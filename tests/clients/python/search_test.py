@@ -16,8 +16,9 @@ import braid
 from python_case import TESTS, TIMEOUT, FolderCase
 
 sys.path += [str(TESTS / "storage/search"), str(TESTS / "storage/embedding")]
-import reference as ref
 from endpoint_case import EndpointCase, vector_of
+
+import reference as ref
 
 FULLTEXT = "CREATE FULLTEXT INDEX words FOR (n:Doc|Other) ON EACH [n.body]"
 VECTOR = ("CREATE VECTOR INDEX meaning FOR (n:Doc) ON n.v "
@@ -285,6 +286,16 @@ class Embedded(EndpointCase):
         self.assertEqual(output.splitlines()[1:], ["[on-call.md] The data team carries the pager."])
         self.assertEqual(self.sent(), ["The data team carries the pager.",
                                        "Who do I wake when a deployment fails?"])
+        (folder / "teams").mkdir()
+        (folder / "on-call.md").rename(folder / "teams/on-call.md")
+        (folder / "travel.md").unlink()
+        deploying = folder / "deploying.md"
+        deploying.write_text(deploying.read_text().replace("(on-call", "(teams/on-call"))
+        listing = "print(graph.query('MATCH (d)-[:HAS]->() RETURN DISTINCT d.name ORDER BY d.name')"
+        output = self.run_python(f"{code}{listing}.column('d.name'))")
+        self.assertEqual(output.splitlines()[1:], [
+            "[teams/on-call.md] The data team carries the pager.",
+            "['deploying.md', 'expenses.md', 'incidents.md', 'teams/on-call.md']"])
 
 
 if __name__ == "__main__":

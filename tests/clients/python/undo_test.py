@@ -44,7 +44,7 @@ class Omissions(UndoCase):
         self.graph.create_branch("draft").execute("CREATE (:Note)")
         result = self.graph.revert(actor="ann", since=since)
         self.assertEqual(self.rows(FIRMS), [("Alder", 101)])
-        self.assertEqual(result.built_on, braid.BuiltOn(["bob"], [later], 1, ["draft"]))
+        self.assertEqual(result.built_on, braid.BuiltOn(["bob"], [later], 1, ["draft"], []))
 
     def test_an_actor_may_repeat_the_undo_of_its_own_work(self):
         self.start(SUM, FIND)
@@ -94,11 +94,13 @@ class Omissions(UndoCase):
         self.graph.revert(deposit)
         self.fails(braid.MergeConflictsError, self.graph.merge, side)
 
-    def test_a_declaration_stays_while_another_agent_has_it(self):
+    def test_a_declaration_stays_unless_its_own_commit_is_reverted(self):
         self.start()
-        for merge, count in zip(self.team(EMAILS, EMAILS), (1, 0), strict=True):
-            self.assertTrue(self.graph.revert(merge).complete)
-            self.assertEqual(len(self.rows("SHOW CONSTRAINTS")), count)
+        merge, _ = self.team(EMAILS, "CREATE (:User)")
+        self.graph.revert(merge)
+        self.assertEqual(len(self.rows("SHOW CONSTRAINTS")), 1)
+        self.graph.revert(self.write(SUM))
+        self.assertEqual(len(self.rows("SHOW CONSTRAINTS")), 1)
 
     def test_rows_are_followed_through_changes_of_other_properties(self):
         self.start(schema="node Firm { name: String @key, city: String?, old: I32? }")
@@ -126,7 +128,7 @@ class Omissions(UndoCase):
 
     def test_a_large_merge_that_another_agent_repeats(self):
         self.start(SUM)
-        fill = "UNWIND range({}) AS i MERGE (c:Firm {{name: i}}) SET c.n = 1".format
+        fill = "UNWIND range({}) AS i MERGE (c:Firm {{name: i}}) ON CREATE SET c.n = 1".format
         first, second = self.team(fill("1, 4200"), fill("4101, 8300"))
         total = "MATCH (c:Firm) RETURN count(*), sum(c.n)"
         self.graph.revert(first)
@@ -169,7 +171,7 @@ class OvertakenUndos(UndoCase):
             self.graph.merge(request.source)
             self.assert_alder_is_only_bobs()
 
-    def test_a_merge_that_cannot_be_checked_fails_and_changes_nothing(self):
+    def test_a_merge_that_cannot_be_checked_conflicts_and_changes_nothing(self):
         bob, ann = self.begin()
         request = self.graph.request(self.graph.revert(ann, request=True).request)
         self.graph.merge(bob)
@@ -180,9 +182,26 @@ class OvertakenUndos(UndoCase):
         self.graph.command("optimize")
         self.graph.command("cleanup", keep=1, yes=True)
         self.assertFalse(request.check().ready)
-        error = self.fails(braid.GoneError, self.graph.merge, request.source)
-        self.assertIn("cannot be checked", str(error))
+        error = self.fails(braid.MergeConflictsError, self.graph.merge, request.source)
+        self.assertIn("has repeated", error.conflicts[0].message)
         self.assertEqual(self.rows(FIRMS), [("Alder", None)])
+
+    def test_a_commit_without_a_footprint_lets_an_unchecked_merge_conflict(self):
+        self.start(branches=())
+        ann = self.write(self.ALDER)
+        self.write("CREATE (:Note)")
+        self.write("CREATE INDEX FOR (f:Firm) ON (f.name)")
+        side = self.graph.at(ann).create_branch("side")
+        side.revert(ann)
+        self.graph.revert(self.write("CREATE (:Firm {name: 'Birch'})"))
+        for graph in (self.graph, side) * 2:
+            graph.execute("CREATE (:Note)")
+        self.graph.command("optimize")
+        self.graph.command("cleanup", keep=1, yes=True)
+        error = self.fails(braid.MergeConflictsError, self.graph.merge, side)
+        self.assertEqual([each.kind for each in error.conflicts], ["delete_vs_update"])
+        self.graph.merge(side, strategy="theirs")
+        self.assertEqual(self.rows(FIRMS), [])
 
     def test_two_undos_each_keep_the_row_for_the_other_agent(self):
         bob, ann = self.begin()
@@ -257,6 +276,18 @@ class LaterWork(UndoCase):
             side.revert(commit, strategy=strategy)
             found.append(self.rows(text, side))
         return found
+
+    def test_the_revert_of_a_revert_asks_no_settled_question_again(self):
+        for strategy, kept in ("ours", 6), ("theirs", 1):
+            self.start("CREATE (:Firm {name: 'Alder', n: 1})", branches=())
+            mistake = self.write("MATCH (c:Firm) SET c.n = 5")
+            side = self.graph.create_branch("side")
+            side.execute(ADD(1))
+            self.graph.revert(mistake)
+            side.merge("main", strategy=strategy)
+            for count in (6, kept) * 2:
+                side.revert("HEAD")
+                self.assertEqual(self.rows(FIRMS, side), [("Alder", count)])
 
     def test_an_update_keeps_the_row_without_the_undone_count(self):
         self.start(SUM)
@@ -423,7 +454,9 @@ class Versions(UndoCase):
         self.start(schema="node Firm { name: String @key }")
         self.acting("ann").apply_schema("node Firm { name: String @key, n: I32? }")
         self.write("CREATE (:Firm {name: 'Alder'})")
-        self.fails(braid.UnsupportedError, self.graph.revert, actor="ann", since="one")
+        kept = self.graph.create_branch("kept")
+        kept.revert(actor="ann", since="one")
+        kept.execute("MATCH (c:Firm) SET c.n = 1")
         self.assertTrue(self.graph.revert("HEAD~1").complete)
         self.assertEqual(self.rows("MATCH (c) RETURN keys(c)"), [(["name"],)])
 

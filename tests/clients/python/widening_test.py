@@ -8,6 +8,7 @@ import warnings
 
 import braid
 from branches_case import BranchesCase
+from refresh_case import accepting
 
 DAY = dt.date(2026, 1, 2)
 MIDNIGHT = dt.datetime(2026, 1, 2, tzinfo=dt.UTC)
@@ -53,7 +54,7 @@ class WideningCase(BranchesCase):
     def load(self, name, lines, graph=None, **options):
         """Returns the warnings."""
         with warnings.catch_warnings(record=True, action="always") as caught:
-            (graph or self.graph).load(self.file(name, lines), infer=True, **options)
+            accepting((graph or self.graph).load, self.file(name, lines), infer=True, **options)
         return [str(each.message) for each in caught]
 
     def verify(self):
@@ -453,7 +454,7 @@ class RowsWithoutKeys(WideningCase):
 
         self.infer("sales_01.csv", self.SALES)
         self.assertEqual(shared("sales_01.csv", self.SALES), [])
-        [warning] = shared("sales_02.csv", "qty,price|1,9.50|2,2.50|7,1.25")
+        [warning] = shared("sales_02.csv", "qty,price|1,9.50|2,2.50|7,1.25", source="second")
         self.assertRegex(warning, "2 of the rows.*a key or a column")
         self.assertEqual(shared("sales_02.csv", "qty,price|1,9.50|2,2.50|7,1.25"), [])
         self.assertEqual(self.size(), (5, 0))

@@ -1,27 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Which retries with a used idempotency key are the same request, as records/keys says.
-
-keys.tar.gz holds the keys that each interface stored in release 0.1.0. It was made once, with
-`keys_test.py Freeze`, and must not be made again. Only `Live` can take new requests.
-"""
+"""Which retries with a used idempotency key are the same request, as records/keys says."""
 
 import collections
 import contextlib
 import importlib.util
 import json
 import re
-import shutil
-import tarfile
 import unittest
 from collections.abc import Callable, Iterator
 from typing import Any
 
 import c_library
 import transcript
-from places import HERE, server_case
+from places import server_case
 from recorded_case import Place, RecordedCase
 
-ARCHIVE = HERE / "keys.tar.gz"
 INTERFACES = ["cli", "cli_url", "command", "http", "omnigraph", "transaction", "mcp", "c",
               "python", "python_url"]
 # What each interface that has the request sends.
@@ -90,7 +83,7 @@ def operations(name: str, schema: str) -> dict[str, Request]:
         | {"mcp": ("branches_delete", {"name": name}),
            "python": lambda graph, key: graph.delete_branch(name, key=key)},
         "load": command("load GRAPH --data - --mode merge", "load", data=[data], mode="merge")
-        | routed("load", "load", data=data)
+        | routed("load", "load", data=data, mode="merge")
         | {"input": data, "python": lambda graph, key: graph.load(
             [{"name": name}], "Person", mode="merge", key=key)},
         "tag create": command(f"tag create GRAPH t{name}", "tag/create", name=f"t{name}"),
@@ -234,17 +227,6 @@ class KeysCase(RecordedCase):
         return "".join(line + "\n" for name in stored for line in lines[name])
 
 
-class Stored(KeysCase):
-    def test_the_keys_of_the_release_still_match(self) -> None:
-        shutil.rmtree(self.place.folder / "graph")
-        with tarfile.open(ARCHIVE) as archive:
-            archive.extractall(self.place.folder)
-        done = self.place.run(["kv", "put", "graph", "today", "any", "--accept-clock"])
-        self.assertEqual(done.returncode, 0, done.stderr)
-        stored = json.loads((self.place.folder / "keys.json").read_text())
-        transcript.compare("keys/stored", self.retry(stored), self.absent)
-
-
 class Live(KeysCase):
     def test_new_keys_match(self) -> None:
         if self.absent:
@@ -253,14 +235,5 @@ class Live(KeysCase):
         transcript.compare("keys/live", text)
 
 
-class Freeze(KeysCase):
-    def test_make_the_archive(self) -> None:
-        stored = self.store(list(self.requests["cli"]))
-        (self.place.folder / "keys.json").write_text(json.dumps(stored))
-        with tarfile.open(ARCHIVE, "x:gz") as archive:
-            for name in ("graph", "keys.json"):
-                archive.add(self.place.folder / name, name)
-
-
 if __name__ == "__main__":
-    unittest.main(defaultTest=["Stored", "Live"])
+    unittest.main()

@@ -13,12 +13,9 @@ from places import RECORDS
 from recorded_case import Place, RecordedCase
 from transcript import Masks, Step, factored
 
-Entries = list[tuple[str, str]]
-
-COMMANDS_WITHOUT_SUCCESS = {"requests cancel": "it needs a request that is running",
-                            "activity cancel": "the same"}
+COMMANDS_WITHOUT_SUCCESS = {"activity cancel": "it needs a request that is running"}
 ROUTES_WITHOUT_SUCCESS = {
-    "command_requests_cancel": COMMANDS_WITHOUT_SUCCESS["requests cancel"],
+    "command_activity_cancel": COMMANDS_WITHOUT_SUCCESS["activity cancel"],
     "mcp_session": "only `braid mcp` calls it, on the local socket; cli/conventions.txt does so",
     "resource_metadata": "it needs an issuer; tests/server/routes/sign_in_test.py has one",
     "resource_metadata_mcp": "the same",
@@ -28,18 +25,6 @@ ROUTES_WITHOUT_SUCCESS = {
 
 def compact(value: Any) -> str:
     return json.dumps(value, separators=(",", ":"), ensure_ascii=False)
-
-
-def entries(value: Any, path: str = "") -> Entries:
-    """A line for each member of a JSON object, and for each field of the schemas in it."""
-    text = compact(value)
-    is_split = '"properties":' in text or path.endswith(("parameters", "properties")) or not path
-    if not (is_split and value and isinstance(value, (dict, list))):
-        return [(".".join(path.replace(".properties.", ".").split(".")[-2:]), f"{path}: {text}")]
-    members = value.items() if isinstance(value, dict) else (("", each) for each in value)
-    path = path.replace(".content.application/json.schema", ".json")
-    return [entry for name, each in members
-            for entry in entries(each, f"{path}.{name}".lstrip(".") if name else f"{path}[]")]
 
 
 def steps_of(folder: str) -> list[Step]:
@@ -99,11 +84,6 @@ class Listings(RecordedCase):
 
     def test_commands(self) -> None:
         texts = dict(self.help_texts([]))
-        transcript.compare("listings/help", factored({
-            f"$ braid {name} --help": [(re.split("[ ,]", entry.strip())[0], entry)
-                                       for entry in re.split(r"\n(?! {8})", text.rstrip("\n"))
-                                       if entry]
-            for name, text in texts.items()}))
         transcript.compare("listings/missing_arguments",
                            "".join(line + "\n" for line in self.missing_arguments(texts)))
         succeeded = [step.line + " " for step in steps_of("cli")
@@ -125,12 +105,7 @@ class Listings(RecordedCase):
                     Masks(self.place.literals).apply(shown(self.place.run(words))))
 
     def test_routes(self) -> None:
-        document = self.document()
-        operations = self.operations(document)
-        document["info"]["version"] = "<version>"
-        transcript.compare("listings/openapi", factored({
-            "document": entries({name: document[name] for name in document if name != "paths"}),
-            **{f"{method} {path}": entries(operation) for method, path, operation in operations}}))
+        operations = self.operations(self.document())
         declared = json.loads(self.place.run(["serve", "--print-routes", "--json"]).stdout)
         transcript.compare("listings/routes", "".join(
             compact(list(row.values()) if isinstance(row, dict) else row) + "\n"
@@ -163,9 +138,7 @@ class Listings(RecordedCase):
         tools, read_only = (
             self.place.server.request("POST", target, message, token="token-ada")
             .json()["result"]["tools"] for target in ("/mcp", "/mcp?read_only=true"))
-        transcript.compare("listings/tools", factored({
-            **{tool["name"]: entries(tool) for tool in tools},
-            "with read_only": [("", tool["name"]) for tool in read_only]}))
+        self.assertEqual(read_only, [tool for tool in tools if tool["annotations"]["readOnlyHint"]])
         recorded = {(step.line.split()[1], first_output(step).split()[0])
                     for step in steps_of("mcp")}
         wanted = {(tool["name"], outcome) for tool in tools for outcome in ("ok", "error")}

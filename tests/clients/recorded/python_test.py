@@ -26,8 +26,10 @@ def public_members() -> Iterator[tuple[str, Any]]:
         value = getattr(braid, name)
         yield name, value
         if isinstance(value, type):
-            yield from ((f"{name}.{member}", vars(value)[member]) for member in dir(value)
-                        if member in vars(value) and not member.startswith("_"))
+            parts = value.__mro__[:-1] if value is braid.Graph else [value]
+            members = {member: each for part in parts for member, each in vars(part).items()}
+            yield from ((f"{name}.{member}", members[member]) for member in dir(value)
+                        if member in members and not member.startswith("_"))
 
 
 def declaration(value: Any) -> str:

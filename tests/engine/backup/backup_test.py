@@ -40,6 +40,31 @@ class WholeGraphs(BackupCase):
             self.truncate()
         self.assertTrue((self.folder / "truncated/archive").exists())
 
+    def test_copy_and_restore_keep_stale_conflicts_and_finders(self):
+        self.init()
+        note = "MERGE (i:Item {name: 'desk'}) SET i.note = 'oak'"
+        for actor in "news", "maps":  # the second write is idle
+            self.ask(f'mutate g --as {actor} --purpose {actor}.pdf -e "{note}"')
+        for name in "ann", "bob":
+            self.ask(f"branch create g {name}")
+            self.ask(f'mutate g --branch {name} -e "MATCH (d:Item {{name: \'desk\'}}) WHERE NOT '
+                     f'EXISTS {{ (d)<-[:To]-() }} CREATE (:Item {{name: \'{name}\'}})-[:To]->(d)"')
+        self.ask("merge g ann --delete-branch")
+        self.add(1)
+        for name in ("whole", "truncated"):
+            self.ask(f"copy g {name}")
+            self.ask("backup g b")
+            self.ask(f"restore b {name}2")
+            for graph in name, f"{name}2":
+                with self.subTest(graph):
+                    blame = {row["property"]: [each["actor"] for each in row["finders"]]
+                             for row in self.ask(f"blame {graph} --node Item desk")["rows"]}
+                    self.assertEqual(blame["note"], ["news", "maps"])
+                    merged = self.ask(f"merge {graph} bob --keep-both")
+                    self.assertEqual([each["kind"] for each in merged["conflicts"]], ["stale"])
+                    self.intact(graph)
+            self.truncate()
+
     @extended
     def test_a_log_of_several_segments_and_objects(self):
         self.init()

@@ -216,9 +216,9 @@ TEST_P(OperationCounts, OfInlineEdgesAreOneWriteAndOneSync) {
   EXPECT_EQ(cost_of_mutation("delete Item where slug = \"a\""), inlined(kKey + 2 * kRow + kEdges));
 }
 
-// What changes no row has a receipt all the same. A retry reads that, and writes nothing.
+// What changes no row has a receipt and a footprint. A retry reads that, and writes nothing.
 TEST_P(OperationCounts, OfNoMatchAreOneRecordAndOfARetryNone) {
-  EXPECT_EQ(cost_of_mutation("delete Item where slug = \"none\""), (Cost{1, 1, 0, 0, 2}));
+  EXPECT_EQ(cost_of_mutation("delete Item where slug = \"none\""), (Cost{1, 1, 0, 0, 3}));
   keys_ -= 1;
   EXPECT_EQ(cost_of_mutation("delete Item where slug = \"none\""), (Cost{0, 0, 0, 0, 1}));
   // A load asks whether its key was used before it reads its input, and then for the answer.

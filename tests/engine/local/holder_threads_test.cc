@@ -70,23 +70,8 @@ TEST_F(Holder, GuestIsSilentThenClosingEndsItAndRemovesTheSocket) {
   EXPECT_EQ(rows(), 0);
 }
 
-TEST_F(Holder, GuestMayBeMcpThenItsStatementsChangeNoProtection) {
+TEST_F(Holder, GuestIsMcpThenItsStatementsChangeNoProtection) {
   const std::string protect = R"json({"query": "CALL braid.branch.protect('main')"})json";
-  // The frames of release 0.1.0, whose `braid mcp` sends no header about itself.
-  std::string request;
-  append_frame(request, FrameKind::kOption, {"actor", "agent"});
-  append_frame(request, FrameKind::kHead, {"POST mutate", protect, ""});
-  append_frame(request, FrameKind::kEnd);
-  const LoadSource frames = LoadSource::from_text("", request);
-  std::string response;
-  const auto keep = [&](std::string_view bytes) -> Status {
-    response += bytes;
-    return Unit{};
-  };
-
-  ASSERT_GOOD(answer_guest(graph_, path_, frames.read, keep, {}));
-
-  EXPECT_NE(response.find(R"("denied")"), std::string::npos) << response;
   EXPECT_EQ(ask({"mutate", protect, {}, {{"braid-mcp", "true"}}}), 403);
   EXPECT_EQ(ask({"mutate", protect}), 200);
 }

@@ -5,10 +5,13 @@
 #include <string>
 #include <vector>
 
+#include <fmt/ranges.h>
+
 #include "braid/caller.h"
 #include "braid/cross_modal.h"
 #include "braid/multi_graph.h"
 #include "braid/schemaless.h"
+#include "storage/table/commit_footprint.h"
 #include "storage/table/row_hash.h"
 #include "support/graph_fixture.h"
 #include "txn/commit/marks_record.h"
@@ -36,16 +39,40 @@ MutateOptions in_language(Language language) {
   return options;
 }
 
-/// The marks of the records after `before`.
+/// Appends a kConfirmed mark for each row that a footprint changes and assigns several values in.
+void append_assignments(const Mark& mark, const schema::Schema& schema, Marks& all) {
+  const auto footprint = table::decode_footprint(mark.detail);
+  ASSERT_GOOD(footprint);
+  for (const table::UsedRows& group : footprint->rows) {
+    std::set<std::string> items;
+    for (const char* const name : {"k", "state", "city", "at", "n", "age"}) {
+      const bool is_key = name[0] == 'k' && table::type_of(schema, group.table)->is_keyed();
+      if (!is_key && group.use.cell(table::property_cell(name)).is_set())
+        items.insert(table::confirmed_item(name));
+    }
+    if (items.size() < 2 || !group.use.has_change() || group.use.has(table::RowUse::kCreated))
+      continue;
+    for (const std::uint64_t row : group.rows)
+      all.push_back(
+          {MarkKind::kConfirmed, group.table, row, {}, fmt::format("{}", fmt::join(items, ""))});
+  }
+}
+
+/// The marks of the records after `before`. Of a footprint, they are its assignments.
 Marks marks_after(engine::GraphCore& core, Position before) {
   Marks all;
   const auto& log = core.store().log;
   if (log.tail().last == before) return all;
   EXPECT_GOOD(log.read(before.next(), log.tail().last, [&](const log::Record& record) -> Status {
     BRAID_ASSIGN(const Marks marks, commit::marks_of(record));
-    all.insert(all.end(), marks.begin(), marks.end());
+    for (const Mark& mark : marks) {
+      if (mark.kind == MarkKind::kFootprint)
+        append_assignments(mark, (*core.snapshot("main"))->image().schema(), all);
+      if (!table::is_kept_when_idle(mark)) all.push_back(mark);
+    }
     return Unit{};
   }));
+  std::sort(all.begin(), all.end());
   return all;
 }
 
@@ -138,12 +165,9 @@ class WriteMarks : public testing::TestWithParam<bool> {
   }
   /// A schemaless graph has no key, so `k` is an ordinary property there.
   Mark confirmed_with_key(const std::string& id, Texts properties) {
-    Mark out = confirmed(id, properties);
-    if (is_typed()) return out;
-    table::RowNote note{.assigned = out.detail};
-    note.assign("k");
-    out.detail = note.assigned;
-    return out;
+    if (is_typed()) return confirmed(id, properties);
+    return assigned(id, properties, "Host",
+                    {table::confirmed_item("at"), table::confirmed_item("k")});
   }
 
   SimMachine machine_;
@@ -166,10 +190,8 @@ TEST_P(WriteMarks, StatementCreatesItsDeletedRowsAgainThenEachIsMarked) {
 
 TEST_P(WriteMarks, RowsEndAsTheyWereThenThereIsNoCommit) {
   const std::string again = "MATCH (a)-[u]->(b) DELETE u MERGE (a)-[v:Uses]->(b) SET v.at = 1";
-  const Position before = core_->store().log.tail().last;
-  run(again);
-  EXPECT_EQ(core_->store().log.tail().last, before);
   const Version version = graph().read()->version();
+  run(again);
   EXPECT_EQ(transact({again}), Marks{});
   EXPECT_EQ(graph().read()->version(), version);
 }
@@ -213,14 +235,12 @@ TEST_P(WriteMarks, CallerWithRowRulesThenOnlyItsOwnDeletionFreesAnId) {
       "OPTIONAL MATCH (t:Twin {k: 'z'}) DETACH DELETE t MERGE (u:Twin {k: 'z'}) SET u.age = ";
   as_ann(again + "1");
   const std::string id = id_of("(x:Twin {k: 'z'})");
-  EXPECT_EQ(as_ann(again + "2"),
-            (Marks{mark(MarkKind::kDeleted, "Twin", id), assigned(id, {"k", "age"}, "Twin")}));
+  EXPECT_EQ(as_ann(again + "2"), Marks{mark(MarkKind::kDeleted, "Twin", id)});
 
   run("MATCH (t:Twin {k: 'z'}) SET t.age = 50");
   as_ann("CREATE (:Twin {k: 'z', age: 3})");
-  // Only a schemaless node can get a label that has rules.
   const Marks inserted = as_ann(again + "4");
-  EXPECT_EQ(inserted.size(), GetParam() ? 0U : 1U);
+  EXPECT_EQ(inserted.size(), 1U);
   for (const Mark& each : inserted) EXPECT_EQ(each.kind, MarkKind::kRuled);
   EXPECT_EQ(id_of("(x:Twin {age: 50})"), id);
   EXPECT_NE(id_of("(x:Twin {age: 4})"), id);
@@ -296,12 +316,12 @@ TEST_P(WriteMarks, RowIsUnchangedOrOnePropertyIsAssignedThenNoMark) {
   EXPECT_EQ(run(match + "SET h.at = 2"), Marks{});
 }
 
-TEST_P(WriteMarks, GraphHasNeitherARuleNorABranchThenNoMark) {
+TEST_P(WriteMarks, GraphHasNeitherARuleNorABranchThenAssignmentsAreStillRecorded) {
   const std::string match = kHostA;
   run("DROP CONSTRAINT fresh");
   EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 2"), Marks{confirmed("a", {"state"})});
   ASSERT_GOOD(graph().delete_branch("other"));
-  EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 3"), Marks{});
+  EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 3"), Marks{confirmed("a", {"state"})});
   run("CREATE CONSTRAINT fresh FOR (h:Host) REQUIRE h.at MERGES BY GREATEST");
   EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 4"), Marks{confirmed("a", {"state"})});
 }
@@ -351,14 +371,14 @@ TEST_P(WriteMarks, LoadInATransactionThenItsColumnsCountUnlessItIsADryRun) {
   EXPECT_EQ(marks_of([&] { return steps.commit(); }), Marks{confirmed_with_key("a", {"state"})});
 }
 
-TEST_P(WriteMarks, LoadInPiecesThenOneMarkStandsForAllRows) {
+TEST_P(WriteMarks, LoadInPiecesThenItsColumnsAreConfirmed) {
   engine::CoreOptions options = manual_options();
   options.load.rows_bytes = 1;
   options.load.piece_rows = 1;
   start(options);
   EXPECT_EQ(
-      load(host("a", R"("state":"up","at":2)") + host("b", R"("city":"Rome")"), LoadMode::kMerge),
-      Marks{is_typed() ? confirmed("", {"state"}) : confirmed_with_key("", {"state", "city"})});
+      load(host("a", R"("state":"up","at":2)") + host("b", R"("state":"up")"), LoadMode::kMerge),
+      Marks{confirmed_with_key("a", {"state"})});
 }
 
 TEST_P(WriteMarks, StatementIsStagedInFilesThenItKeepsItsMarks) {

@@ -86,15 +86,17 @@ INSTANTIATE_TEST_SUITE_P(
                     "node Topic { name: String }\nnode Note { name: String @unique }\n"
                     "edge About: Note -> Topic"));
 
-// One read for each other request would add 120. The slack is for the caches.
-TEST_P(RequestCost, ManyOthersAreMergedOrWaitingThenARequestReadsNoMore) {
+// The check and the merge each read the footprint of each of the 120 further merges. Any other
+// read for each request would add 120 more. The slack is for the caches.
+TEST_P(RequestCost, ManyOthersAreMergedOrWaitingThenARequestReadsOnlyTheMergedFootprints) {
   constexpr std::uint64_t kSlack = 10;
+  constexpr std::uint64_t kFootprints = 240;
   const RequestReads few = Tasks(GetParam()).reads_after(10);
 
   const RequestReads many = Tasks(GetParam()).reads_after(130);
 
-  EXPECT_LE(many.state, few.state + kSlack);
-  EXPECT_LE(many.scanned_entries, few.scanned_entries + (4 * kSlack));
+  EXPECT_LE(many.state, few.state + kFootprints + kSlack);
+  EXPECT_LE(many.scanned_entries, few.scanned_entries + kFootprints + (4 * kSlack));
   EXPECT_LE(many.files, few.files + kSlack);
 }
 

@@ -328,14 +328,15 @@ class NodeLink(GraphFileCase):
         self.read(document, "--table pumps")
         self.assertEqual(self.nodes, {"b": {"id": "b"}})
         for row, schema in ((document, "schemaless"), (document | {"id": 1}, None)):
-            self.read(row, schema=schema)
+            self.read(row, "--no-infer" if schema else "", schema)
             self.assertEqual(list(self.nodes.values()), [row])
 
     def test_rows_that_hold_graphs_stay_rows(self):
         row = {"nodes": [{"id": 1}], "links": [{"source": 1, "target": 1}]}
         for rows, options, schema in [([row], "--type T", "schemaless"),
                                       ([row, row], "", "schemaless"),
-                                      ([row | {"links": [{"rel": "next"}]}], "", "schemaless"),
+                                      ([row | {"links": [{"rel": "next"}]}], "--no-infer",
+                                       "schemaless"),
                                       ([row], "", "node Input { nodes: Json  links: Json }")]:
             self.read("\n".join(map(json.dumps, rows)), options, schema)
             self.assertEqual(list(self.nodes.values()), rows)

@@ -56,7 +56,7 @@ class Inference(FileCase):
         said = self.check(CLUB, {"Node": 3}, ["a Edge b", "b Edge c"])
         self.assertIn("club-nodes.csv: 3 nodes Node, key Id\n"
                       "club-edges.csv: 2 edges Edge, from Node (Source) to Node (Target)\n", said)
-        self.braid("load --data club-edges.csv")
+        self.braid("load --data club-edges.csv --source again")
         self.assertEqual(len(self.edges()), 4)
 
     def test_two_pairs_keep_apart(self):
@@ -92,6 +92,15 @@ class Inference(FileCase):
                      "Id,Label\na,a\nb,b\nc,c\n", "name,Type 1,Type 2\na,x,y\nb,y,x\nc,x,y\n",
                      "start_year,end_year\n1,2\n2,3\n1,3\n"]:
             self.check({"things.csv": text}, {"Thing": 3}, [])
+
+    def test_a_later_id_makes_the_rows_nodes(self):
+        cities = ("name,country,region,placeid\nAlby,N,Brell,71\nBrell,N,Brell,52\n"
+                  "Alby,S,Eskby,93\nEskby,S,Eskby,34\n")
+        self.check({"cities.csv": cities}, {"City": 4}, [])
+
+    def test_a_header_may_be_one_value_of_its_column(self):
+        self.check({"languages.csv": "alpha2,English\nde,German\nen,English\nfr,French\n"},
+                   {"Language": 3}, [])
 
     def test_two_kinds_of_endpoints_keep_their_numbers_apart(self):
         ratings = {"ratings.csv": "userId,movieId,stars\n1,1,5\n1,2,4\n2,1,3\n"}
@@ -205,7 +214,7 @@ class Inference(FileCase):
         self.assertEqual(self.content(), ({}, []))
         self.braid("branch delete b --yes")
         self.assertEqual(self.json(commands[2])["commit"], commits[2])
-        self.refused("idempotency_conflict", commands[2].replace("--infer", ""))
+        self.refused("idempotency_conflict", commands[2].replace("--infer", "--mode merge"))
 
     def test_plain_loads_find_the_inferred_id_spaces(self):
         self.write({"new.csv": "id,name\n1,r\n", "pairs.csv": "a,b\n1,1\n"})

@@ -160,7 +160,7 @@ class Mapping(FileCase):
         self.assertIsInstance(first["data"]["size"], float)
 
     def test_schemaless_id_spaces(self):
-        self.load_files(LDBC, schema="schemaless")
+        self.load_files(LDBC, "--no-infer", schema="schemaless")
         self.assertEqual(self.edges(), [("Person:1", "Place:2"), ("Person:2", "Place:1"),
                                         ("Place:2", "Place:1")])
         self.assertEqual(len(self.data("isLocatedIn")), 3)

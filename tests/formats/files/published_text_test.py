@@ -87,7 +87,8 @@ class Values(TextCase):
             (["NULL", "x"], "--null NULL"),
         ]:
             with self.subTest(values):
-                printed = self.read("id,v\n" + "".join(f"{i},{v}\n" for i, v in enumerate(values)))
+                printed = self.read("id,v\n" + "".join(f"{i},{v}\n" for i, v in enumerate(values)),
+                                    "--no-infer")
                 self.assertEqual(self.column(), values)
                 self.assertIn(advice, printed)
                 self.assertIn(values[0], printed)

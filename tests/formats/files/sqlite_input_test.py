@@ -75,8 +75,8 @@ class Sqlite(TableSetCase):
 
     def test_equal_ids_of_two_tables_are_not_merged(self):
         self.write("CREATE TABLE a AS SELECT 1 id, 2 x; CREATE TABLE b AS SELECT 1 id, 3 x")
-        self.assertNotEqual(self.start("load --data a.db --mode merge").returncode, 0)
-        self.braid("load --data a.db --infer")
+        self.assertNotEqual(self.start("load --data a.db --no-infer --mode merge").returncode, 0)
+        self.braid("load --data a.db")
         self.assert_stored("x", [(2,), (3,)])
 
     def test_write_ahead_log_is_not_ignored(self):
@@ -96,7 +96,7 @@ class Sqlite(TableSetCase):
         """The warnings of the first table fill the pipe, which holds the load."""
         columns = ", ".join(f"'1.5' c{i}" for i in range(1000))
         database = self.write(f"CREATE TABLE a AS SELECT {columns}; CREATE TABLE b AS SELECT 1 x")
-        load = self.spawn(f"load --data {self.folder}/a.db")
+        load = self.spawn(f"load --no-infer --data {self.folder}/a.db")
         load.stdout.readline()
         database.execute("UPDATE b SET x = 2")
         self.assertIn("changed while it was read", load.stdout.read()[-500:])

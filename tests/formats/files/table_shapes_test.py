@@ -69,12 +69,16 @@ class Shapes(FileCase):
     def test_schemaless_tables_with_the_same_ids(self):
         self.write({"products.csv": "id,title\n1,X\n"})
         self.load_files({"customers.csv": "id,name\n1,A\n"}, schema="schemaless")
-        self.assertIn("id:ID(", self.stderr("load --mode merge --data products.csv", status=4))
+        self.assertIn("id:ID(", self.stderr("load --no-infer --mode merge --data products.csv",
+                                            status=4))
         self.braid("load --mode merge --data customers.csv --data products.csv "
                    "--rename id=id:ID(Product)")
         self.assertEqual(len(self.export()), 2)
         self.create("schemaless", rows=None)
-        self.assertIn("id:ID(", self.stderr("load --data customers.csv products.csv", status=4))
+        self.assertIn("id:ID(", self.stderr("load --no-infer --data customers.csv products.csv",
+                                            status=4))
+        self.braid("load --data customers.csv products.csv")
+        self.assertEqual(len(self.export()), 2)
 
     @extended
     def test_doubtful_values(self):
@@ -147,6 +151,17 @@ class Shapes(FileCase):
                 self.load_files({name: text}, "--create-nodes", schema="schemaless")
                 self.assertEqual(self.query("MATCH (n:Node) RETURN n.id ORDER BY n.id"),
                                  [(each,) for each in ids])
+
+    def test_the_attributes_of_networkx_keep_their_values(self):
+        self.load_files({"nx.txt": "0 1 {'w': np.float64(1.5), 'tag': 'a, b', 'on': True}\n"
+                                   "0 2 {}\n"
+                                   "1 2 {u'w': 2.0, 'tag': None, "
+                                   "'more': {'x': (1, {}), 'y': []}}\n"},
+                        "--create-nodes", schema="schemaless")
+        self.assertEqual(
+            self.query("MATCH (a)-[e]->(b) RETURN e.w, e.tag, e.on, e.more ORDER BY a.id, b.id"),
+            [(1.5, "a, b", True, None), (None, None, None, None),
+             (2.0, None, None, {"x": [1, {}], "y": []})])
 
     def test_only_missing_nodes_are_created(self):
         self.load_files({"A.csv": "id,n\n1,5\n"}, schema=LINKED)

@@ -96,7 +96,8 @@ class Xlsx(TableSetCase):
         self.write(["k", "price", "day"], ["A", "9.50", "31/01/2024"], ["Total", "100.00"])
         self.assertEqual(self.warnings_of("a.xlsx --dry-run"), [
             ("stored_as_text", "day"), ("stored_as_text", "price"), ("total_row", "")])
-        self.braid("load --data a.xlsx --rename price=price:double --rename day=day:date")
+        self.braid("load --no-infer --data a.xlsx --rename price=price:double "
+                   "--rename day=day:date")
         self.assert_stored("price,day", [(9.5, "2024-01-31"), (100.0, None)])
         self.write(["a", "b"])
         self.assertEqual(self.warnings_of("a.xlsx"), [("header", "")])

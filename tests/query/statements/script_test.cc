@@ -316,21 +316,5 @@ TEST_F(Requests, TheKeyInAnErrorResumesTheScript) {
   EXPECT_EQ(run(graph_, "MATCH (a) RETURN a.balance"), "[2]");
 }
 
-TEST(ReleasedKeys, AScriptResumes) {
-  SimMachine machine;
-  const auto core = *engine::GraphCore::init(machine.env, "/g", kAccounts, {}, manual_options());
-  auto options = in_cypher<MutateOptions>();
-  options.key = "k";
-  // The core digests the text as it is, which release 0.1.0 did.
-  ASSERT_GOOD(engine::execute_text(*core, {"CREATE (:Account {k: 1})", {}, Language::kCypher}, {},
-                                   options));
-  Graph graph = engine::Handles::graph(core, nullptr);
-
-  const auto script = Script::of({"CREATE (:Account {k: 1}) ; CREATE (:Account {k: 2})"}, {});
-  ASSERT_GOOD(script->execute(graph, {}, options, {}));
-
-  EXPECT_EQ(run(graph, "MATCH (a) RETURN a.k ORDER BY a.k"), "[1][2]");
-}
-
 }  // namespace
 }  // namespace braid::graph_test

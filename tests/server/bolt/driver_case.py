@@ -49,11 +49,12 @@ class DriverCase(raw_case.BoltCase):
         self.driver = self.new_driver()
         self.session = self.new_session()
 
-    def new_driver(self, scheme="bolt", server=None, auth=("neo4j", "any"), **options):
+    def new_driver(self, scheme="bolt", server=None, auth=("neo4j", "any"), query="", **options):
         address = (server or self.server).bolt.partition("://")[2]
         return self.enterContext(neo4j.GraphDatabase.driver(
-            f"{scheme}://{address}", auth=auth, telemetry_disabled=True, initial_retry_delay=0.005,
-            retry_delay_multiplier=1.3, max_transaction_retry_time=self.timeout, **options))
+            f"{scheme}://{address}{query}", auth=auth, telemetry_disabled=True,
+            initial_retry_delay=0.005, retry_delay_multiplier=1.3,
+            max_transaction_retry_time=self.timeout, **options))
 
     def new_session(self, database=None, driver=None, **options):
         return self.enterContext((driver or self.driver).session(database=database, **options))

@@ -15,7 +15,7 @@ rules:
     allow: {actors: {actor: reviewer}, actions: ["*", branch_review]}
 """
 CHECK = "MATCH (t:Town) WHERE t.size < 0 RETURN t, t.size AS size"
-OPEN = "CALL braid.request.open('draft', {title: 'Towns'})"
+OPEN = "CALL braid.request.open('draft', {title: 'Towns'}) YIELD number"
 APPROVE = "CALL braid.request.approve(1, $head, 'fine')"
 MERGE = "CALL braid.request.merge(1, $head, {deleteSource: true}) YIELD commit"
 REFUSED = "ClientError.Transaction.TransactionValidationFailed"
@@ -75,9 +75,8 @@ class Requests(DriverCase):
             self.assert_fails(FORBIDDEN, rows, self.agent, text, head=second)
             self.assert_fails(FORBIDDEN, self.agent.execute_write, rows, text, head=second)
         commit = scalar(self.reviewer, MERGE, head=second)
-        for call in ("list('merged')", "show(1)"):
-            self.assertEqual(
-                scalar(self.reviewer, f"CALL braid.request.{call} YIELD mergeCommit"), commit)
+        self.assertEqual(scalar(self.reviewer, "CALL braid.request.show(1) YIELD mergeCommit"),
+                         commit)
         self.assertIn(["size", "agent", "reviewer"], rows(
             self.reviewer, "MATCH (t) CALL history.blame(t) YIELD property, actor, merged_by "
                            "RETURN property, actor, merged_by"))
@@ -107,7 +106,8 @@ class Requests(DriverCase):
     def test_comments_and_verdicts(self) -> None:
         head = self.write(1)
         rows(self.agent, OPEN)
-        comment = neo4j.Query("CALL braid.request.comment(1, 'why', {type: 'Town', id: 'a'})",
+        comment = neo4j.Query("CALL braid.request.comment(1, 'why', {type: 'Town', id: 'a'}) "
+                              "YIELD number, comment",
                               metadata={"idempotency_key": "once"})
         self.assertEqual([rows(self.agent, comment) for _ in range(2)], [[[1, 1]]] * 2)
         rows(self.reviewer, "CALL braid.request.reject(1, $head, 'no')", head=head)
@@ -116,8 +116,8 @@ class Requests(DriverCase):
         self.assert_fails(FORBIDDEN, rows, self.agent, "CALL braid.request.deleteComment(1, 2)")
         rows(self.reviewer, "CALL braid.request.deleteComment(1, 2)")
         self.assertEqual(
-            rows(self.agent, "CALL braid.request.comments(1) YIELD actor, verdict, text, row"),
-            [["agent", None, "why", {"type": "Town", "id": "a", "edge": False}],
+            rows(self.agent, "CALL braid.request.comments(1) YIELD actor, kind, text, row"),
+            [["agent", "comment", "why", {"type": "Town", "id": "a"}],
              ["reviewer", "reject", "", None], ["reviewer", "withdraw", "", None]])
         self.agent.execute_write(rows, "CALL braid.request.close(1)")
         self.assertEqual(scalar(self.agent, "CALL braid.request.list('all') YIELD state"), "closed")
@@ -130,7 +130,7 @@ class Requests(DriverCase):
         rows(self.agent, f"EXPLAIN {OPEN}")
         self.assert_fails("ClientError.Statement.AccessMode", self.agent.execute_read, rows, OPEN)
         self.assert_fails("ClientError", rows, self.new_session(f"shop@{head}"), OPEN)
-        for text in (f"{OPEN} YIELD number RETURN 1 / 0", "CALL braid.request.open('draft')",
+        for text in (f"{OPEN} RETURN 1 / 0", "CALL braid.request.open('draft')",
                      neo4j.Query(OPEN, metadata={"if_commit": head}),
                      "CALL braid.request.open('draft', {title: 1})", "CALL braid.request.show(-1)",
                      "CALL braid.request.close(null)", "CALL braid.request.list('')",

@@ -211,6 +211,22 @@ class TransactionsTest(DriverCase):
         self.assertEqual(self.node_count(), 2)
         self.assertEqual([commit["purpose"] for commit in self.log()], ["two", "one"])
 
+    def test_a_purpose_in_the_uri_yields_to_metadata_and_is_retracted(self):
+        self.serve_shop()
+        driver = self.new_driver("neo4j", query="?purpose=price%20list.pdf")
+        topic = "MERGE (:Topic {name: $name})"
+        driver.execute_query(topic, name="tea")
+        rows(self.new_session(driver=driver), topic, name="jam")
+        driver.execute_query(neo4j.Query(topic, {"app": "shop"}), name="oil")
+        driver.execute_query(neo4j.Query(topic, {"purpose": "menu.pdf"}), name="rye")
+        self.new_driver("neo4j", query="?purpose=menu.pdf").execute_query(topic, name="tea")
+        rows(self.session, topic, name="egg")
+        self.assertEqual([commit.get("purpose") for commit in self.log()],
+                         [None, "menu.pdf", *["price list.pdf"] * 3])
+        for purpose, left in ("price list.pdf", ["egg", "rye", "tea"]), ("menu.pdf", ["egg"]):
+            self.braid("revert --purpose", purpose)
+            self.assertCountEqual(scalar(self.session, "MATCH (t) RETURN collect(t.name)"), left)
+
     def test_conditions_are_not_retried(self):
         self.serve_shop()
         self.write_with()

@@ -362,12 +362,10 @@ class Transactions(DriverCase):
                           "CREATE (:Person {name: 'Annika'})", colour=colour)
         found = self.session.run("CALL braid.branch.previewMerge('b', {strategy: 'ours'})").single()
         settled = [(each["property"], each["theirs"]) for each in found["settledConflicts"]]
-        self.assertEqual((settled,
-                          [each["property"] for each in found["equalUpdates"]], found["conflicts"],
-                          found["duplicates"]["count"], len(found["warnings"])),
-                         ([("colour", "blue")], ["mentions"], [], 1, 1))
-        merged = self.driver.execute_query("CALL braid.branch.merge('b', {strategy: 'ours'})")
-        self.assertIn("counts once", str(merged.summary.metadata))
+        self.assertEqual((sorted(settled), found["conflicts"], found["duplicates"]["count"]),
+                         ([("colour", "blue"), ("mentions", 2)], [], 1))
+        self.driver.execute_query("CALL braid.branch.merge('b', {strategy: 'ours'})")
+        self.assertEqual(scalar(self.session, "MATCH (t:Topic) RETURN t.colour"), "green")
 
     def test_options_have_both_spellings(self):
         rows(self.session, "CREATE ()")

@@ -28,7 +28,7 @@ class WireCase(BoltCase):
         self.assertRaises(ConnectionError, client.read, 1)
 
     def running(self):
-        return [row for row in self.post("commands/requests/list")["rows"] if row["statement"]]
+        return [row for row in self.post("commands/activity/list")["rows"] if row["statement"]]
 
 
 class Connecting(WireCase):
@@ -205,7 +205,7 @@ class Streams(WireCase):
         client.write(endless)
         (row,) = self.wait_until(self.running)
         self.assertEqual(row["route"], "bolt_mutate")
-        self.post("commands/requests/cancel", {"id": row["id"]})
+        self.post("commands/activity/cancel", {"id": row["id"]})
         with self.failure(TERMINATED, "operator"):
             client.reply()
         client.call("RESET")

@@ -301,9 +301,14 @@ class Policies(GraphCase):
             self.save(f"{EVERYTHING[:-2]} when {{ {condition} }};", "deep.cedar")
             self.invalid("resource_limit")
 
-    def test_without_the_library_no_policy_loads(self):
-        self.save(OMNIGRAPH)
+    def test_only_cedar_text_needs_the_library(self):
         self.environment["BRAID_CEDAR_LIBRARY"] = str(self.folder / "absent.so")
+        self.save(rules=[{"id": "reads", "allow": {"actors": "*", "actions": ["read"]}}])
+        for action, decision in (("read", "allow"), ("change", "deny")):
+            answer = self.policy("explain", "--actor", "ada", "--action", action,
+                                 "--branch", "main")
+            self.assertEqual(answer["decision"], decision)
+        self.save(EVERYTHING, "policy.cedar")
         self.invalid("unsupported")
 
     def test_row_rules(self):

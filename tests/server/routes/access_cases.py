@@ -112,7 +112,7 @@ READS = [
     rows("branches_diff", source="edited"), read("branches_merge_base", source="edited"),
     read("branches_list", detailed=True), read("command_branch_list"), read("command_audit"),
     inspect("command_verify"), inspect("command_doctor"), inspect("command_recovery_list"),
-    inspect("command_requests_list"), case("absent", "command_requests_cancel", id="ended"),
+    inspect("command_activity_list"), case("absent", "command_activity_cancel", id="ended"),
 ]
 
 WRITES = [
@@ -128,6 +128,9 @@ WRITES = [
     read("commits_list"),
     write("queries_invoke_if_graph_commit", name="touch", params={"text": "e"}, _headers=if_head),
     write("load", data=json.dumps(doc("a"))), write("command_load", data=[json.dumps(doc("b"))]),
+    write("command_load", data=[json.dumps(doc("e"))], source="docs"), read("command_source_list"),
+    write("command_source_set", name="docs", location="/docs.jsonl"),
+    case("of_actor", "command_source_inputs"), write("command_source_drop", name="docs"),
     write("load_ndjson", _body=json.dumps(doc("c")).encode()),
     write("load_file", type="Doc", _body=b"name,owner\nd,restricted\n"),
     write("blobs_put", **OPEN_BLOB, _body=b"bytes"), write("blobs_clear", **OPEN_BLOB),

@@ -10,7 +10,7 @@ from server_case import BRAID, ServerCase
 IN_CLIENT = ("init", "shell", "work run", "schema infer", "lint", "version", "completion", "manual",
              "help", "serve", "studio", "mcp", "policy", "identity", "cluster", "queries",
              "copy", "backup", "backups", "restore", "repair",
-             "transaction run", "transaction recover")
+             "transaction run", "transaction recover", "refresh")
 FRAMES = {"Content-Type": "application/vnd.braid.command"}
 
 
@@ -30,7 +30,8 @@ class CommandRoutes(ServerCase):
         names = re.findall(r'^\.SS "braid (.*)"', manual, re.MULTILINE)
         self.assertGreater(len(names), 100)
         served = {name for name in names if not name.startswith(IN_CLIENT)} | {"work step"}
-        served -= {"merge", "activity list", "activity cancel"}  # aliases have no routes
+        served |= {"source inputs"}
+        served -= {"merge"}  # an alias has no route
         routes = {path.partition("/commands/")[2].replace("/", " ")
                   for path in self.get("/openapi.json")["paths"] if "/commands/" in path}
         self.assertEqual(routes, served)

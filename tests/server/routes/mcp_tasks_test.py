@@ -57,6 +57,21 @@ class Tasks(ServerCase):
         self.cypher("MATCH (t:Town) SET t.size = 2")
         self.tool("branches_merge", source="draft", strategy="manual", fails="merge_conflicts")
 
+    def test_a_table_is_refreshed_and_a_doubt_is_accepted(self):
+        self.serve()
+        towns = {"type": "Town", "mode": "refresh", "source": "towns"}
+        self.tool("load", data="name,size\nBath,1\nCork,2\n", **towns)
+        self.cypher("MATCH (t:Town {name: 'Cork'}) SET t.size = 3")
+        newer = {"data": "name,size\nBath,5\nCork,4\n", **towns}
+        self.tool("load", **newer, fails="merge_conflicts")
+        self.assertEqual(self.tool("load", **newer, strategy="ours")["outcome"], "merged")
+        self.assertEqual(self.sizes(), {"Ayr": None, "Bath": 5, "Cork": 3})
+        without = {"data": "name\nBath\nCork\n", "strategy": "theirs", **towns}
+        doubt = self.tool("load", **without, fails="precondition_failed")
+        self.tool("load", **without, accept=doubt["details"]["accept"])
+        self.assertEqual(set(self.sizes().values()), {None})
+        self.assertEqual([row["name"] for row in self.tool("source_list")["rows"]], ["towns"])
+
     def test_the_list_suits_model_providers(self):
         self.serve()
         tools = self.tools()
@@ -81,7 +96,7 @@ class Tasks(ServerCase):
         self.assertLessEqual({"revert", "schema_apply", "branches_abort", "kv_put"}, writes)
         self.target = "/mcp?read_only=true"
         self.assertEqual(writes & set(self.tools()), set())
-        for name in [*writes, "builtin_revert"]:
+        for name in writes:
             self.tool(name, fails="denied")
 
     def test_resolve_with_null_or_a_value(self):
@@ -89,7 +104,7 @@ class Tasks(ServerCase):
         self.begin_merge()
         [conflict] = [each["conflict"] for each in self.tool("branches_conflicts")["conflicts"]]
         refused = self.tool("branches_resolve", conflict=conflict, fails="bad_request")
-        self.assertEqual(refused["error"], "specify one of `ours`, `theirs` and `value`")
+        self.assertEqual(refused["error"], "specify one of `ours`, `theirs`, `both` and `value`")
         for choice in {"value": 7}, {"ours": True, "value": None}, {"value": None}:
             resolved = self.tool("branches_resolve", conflict=conflict, **choice)
             self.assertEqual(resolved["unresolved"], 0)
@@ -165,12 +180,12 @@ class Tasks(ServerCase):
         self.assertTrue(result["isError"])
         self.assertNotRegex(result["content"][0]["text"], COMMAND_LINE)
 
-    def test_a_stored_query_keeps_the_name_of_a_newer_tool(self):
+    def test_a_stored_query_with_the_name_of_a_tool_gets_a_prefix(self):
         self.serve("--queries", self.write_file(
             "q.gq", "query tag_list() { match { $t: Town } return { $t.name } }"))
-        self.assertLessEqual({"tag_list", "builtin_tag_list"}, set(self.tools()))
-        self.assertEqual(self.tool("tag_list")["rows"], [{"t.name": "Ayr"}])
-        self.assertEqual(self.tool("builtin_tag_list")["rows"], [])
+        self.assertLessEqual({"tag_list", "stored_tag_list"}, set(self.tools()))
+        self.assertEqual(self.tool("stored_tag_list")["rows"], [{"t.name": "Ayr"}])
+        self.assertEqual(self.tool("tag_list")["rows"], [])
 
     def test_pages_go_past_a_row_that_fits_no_result(self):
         self.create("node Note { k: String @key  text: String }", None)

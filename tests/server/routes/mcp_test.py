@@ -56,7 +56,7 @@ class Mcp(ServerCase):
 
     def check_workflow(self, agent):
         tools = agent.tools()
-        self.assertEqual(len(tools), 63 + 2)
+        self.assertEqual(len(tools), 64 + 2)
         self.assertEqual(tools["older"]["description"], "People above an age")
         self.assertEqual(tools["older"]["inputSchema"]["properties"]["age"]["type"], "integer")
         schema = agent.ask("readResource", uri=agent.ask("listResources")["resources"][1]["uri"])

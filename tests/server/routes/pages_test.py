@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Pages of changes and commits: their memory, their size in bytes, and their tokens."""
 
-import base64
-import hmac
 import json
 import unittest
 
@@ -99,27 +97,6 @@ class Pages(ApiCase):
         pages = self.pages(self.route("commits/HEAD/changes"), limit=2)
         self.assertEqual([each["type"]["name"] for page in pages for each in page["changes"]],
                          list("AABCCRS"))
-
-    def test_tokens_of_the_first_release_count_rows(self):
-        first = self.create()
-        self.serve()
-        actor = self.get("access")["actor_id"]
-
-        def sealed(subject, cursor):
-            query = "page" + json.dumps([*subject, [], [], []], separators=(",", ":"))
-            parts = ["braid cursor 1", "default", actor, f"{self.graph.name}\n\n{query}",
-                     cursor, "{}"]
-            digest = hmac.digest((self.graph / "CURSOR_KEY").read_bytes(),
-                                 b"".join(bytes([len(part)]) + part.encode() for part in parts),
-                                 "sha256")
-            return f"{cursor}.{base64.urlsafe_b64encode(digest).decode().rstrip('=')}"
-
-        token = sealed(["commit", first], f"_{first}_1")
-        pages = self.pages(self.route(f"commits/{first}/changes"), limit=2, page_token=token)
-        self.assertEqual([ids(page) for page in pages], [["Bob", "Carol"], ["bc"]])
-        token = sealed(["feed", "main"], f"beginning_{first}_2")
-        pages = self.pages(self.route("changes"), limit=1, page_token=token)
-        self.assertEqual([ids(*page["blocks"]) for page in pages], [["Carol"], ["bc"]])
 
 
 if __name__ == "__main__":

@@ -30,7 +30,7 @@ class CommandLine(ServerCase):
 
     def test_a_branch_is_created_compared_and_merged(self):
         base = self.create()
-        self.assertEqual(self.write("CALL braid.branch.create('b')")["rows"],
+        self.assertEqual(self.write("CALL braid.branch.create('b') YIELD branch, commit")["rows"],
                          [{"branch": "b", "commit": base}])
         head = self.mutate("b", "MATCH (p:Person {name: 'Bob'}) SET p.age = 41")
         self.mutate("main", "CREATE (:Person {name: 'Dan'})")
@@ -137,11 +137,12 @@ class Http(ServerCase):
                      f"{call} CALL braid.branch.delete('secret')", f"PROFILE {call}",
                      f"CALL {{ {call} RETURN branch }} RETURN 1", f"OPTIONAL {call}",
                      f"{call} RETURN 1 UNION RETURN 1", f"USE shop {call}",
-                     f"{call} CALL {{ RETURN 1 AS a }} IN TRANSACTIONS RETURN a",
-                     "CALL braid.branch.merge('secret', {dryRun: true})"):
+                     f"{call} CALL {{ RETURN 1 AS a }} IN TRANSACTIONS RETURN a"):
             self.fails("unsupported", text)
-        for text in ("create(null)", "create('')", "create(1)", "merge('secret', 1)", "delete()",
-                     "merge('secret', {strategy: 'best'})",
+        for text in ("create(null)", "create('')", "merge('secret', 1)",
+                     "merge('secret', {strategy: 'best'})"):
+            self.fails("bad_request", f"CALL braid.branch.{text}")
+        for text in ("create(1)", "delete()",
                      "create('x') YIELD branch CALL apoc.util.validate(true, 'no', [])"):
             self.fails("type_error", f"CALL braid.branch.{text}")
         for code, text in (("already_exists", "create('secret')"), ("not_found", "delete('x')"),

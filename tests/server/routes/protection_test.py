@@ -202,9 +202,12 @@ class Protection(IdentityCase, BoltCase):
         for branch in ("bulk", "worked"):
             self.administer("branch/create", name=branch)
             self.administer("mutate", query=many(branch), branch=branch)
+        self.administer("load", data=[json.dumps(doc("named"))], source="docs")
         self.administer("work/submit", queue="q", payload="p", id="a")
         self.administer("work/claim", max_tenant_in_flight=1, lease="1h")
-        for case in (write("command_load", data=[rows]), write("command_revert", commit="HEAD"),
+        for case in (write("command_source_set", name="docs", allow="rows"),
+                     write("command_source_drop", name="docs"),
+                     write("command_load", data=[rows]), write("command_revert", commit="HEAD"),
                      write("command_kv_cas", key="k", new="v", expect_absent=True, query=many("k")),
                      write("command_branch_merge", source="bulk"),
                      write("command_work_finish", id="a", epoch=1, merge="worked"),

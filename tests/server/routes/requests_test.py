@@ -45,7 +45,7 @@ class Requests(ServerCase):
         return connection
 
     def listed(self, actor="root"):
-        return self.post("commands/requests/list", token=f"token-{actor}")["rows"]
+        return self.post("commands/activity/list", token=f"token-{actor}")["rows"]
 
     def running(self):
         """Waits for the statement of the only request."""
@@ -53,7 +53,7 @@ class Requests(ServerCase):
         return row
 
     def cancel(self, row, actor="root", status=200):
-        self.post("commands/requests/cancel", {"id": row["id"]}, status=status,
+        self.post("commands/activity/cancel", {"id": row["id"]}, status=status,
                   token=f"token-{actor}")
 
     def assert_cancelled(self, connection):
@@ -74,7 +74,7 @@ class Requests(ServerCase):
         self.assertEqual([each["statement"] for each in self.listed("blind")], [None])
         self.assertEqual([each["statement"] for each in self.listed("reader")], [ENDLESS["query"]])
         self.assertEqual(self.listed("eve"), [])
-        self.post("commands/requests/list", status=403, token="token-ada")
+        self.post("commands/activity/list", status=403, token="token-ada")
         self.cancel(row, "eve", 404)
         self.cancel(row, "ada", 403)
         self.cancel(row, "blind")
@@ -116,8 +116,8 @@ class Requests(ServerCase):
         self.assertIn(CANCELLED.encode(), agent.getresponse().read())
 
     def test_command_line(self):
-        self.assertEqual(self.json("requests list")["rows"], [])
-        self.refused("not_found", "requests cancel 1")
+        self.assertEqual(self.json("activity list")["rows"], [])
+        self.refused("not_found", "activity cancel 1")
         self.launch()
         self.write_file("endless.cypher", ENDLESS["query"])
         client = self.spawn(f"query --file {self.folder}/endless.cypher")
@@ -148,7 +148,7 @@ class Requests(ServerCase):
             clients = [pool.submit(client) for _ in range(3)]
             while not all(each.done() for each in clients):
                 for row in self.listed():
-                    response = self.request("POST", "commands/requests/cancel", {"id": row["id"]},
+                    response = self.request("POST", "commands/activity/cancel", {"id": row["id"]},
                                             token="token-root")
                     self.assertIn(response.status, (200, 404))
         for each in clients:

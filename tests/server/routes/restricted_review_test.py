@@ -172,7 +172,11 @@ class Proposals(RestrictedCase):
                    "CREATE (d)-[:About]->(t)")
         self.propose(replace.format("d"), replace.format("b"))
         [edge] = self.values("MATCH ()-[e:About]->() RETURN id(e) AS v", "draft")
-        self.assert_refused_until_discarded(edge=["About", edge])
+        self.refused("request/check", request=1)
+        # The deletion of the old edge stays in dispute with the hidden replacement.
+        self.ask("ann", "branch/discard", source="draft", edge=["About", edge])
+        for strategy in ("fail", "ours", "theirs"):
+            self.refused("request/update", request=1, strategy=strategy)
 
     def test_two_changes_that_hide_the_row_together(self) -> None:
         self.propose("MATCH (d:Diary) SET d.owner = 'bob'",
@@ -217,6 +221,106 @@ class TypedProposals(Proposals):
         self.assertEqual(len(self.ask("ann", "request/update", request=1)["schema"]), 1)
         self.ask("admin", "schema/apply", schema=wider + "node More {}", branch="draft")
         self.refused("request/check", "a change of the schema", request=1)
+
+
+class Footprints(RestrictedCase):
+    """attempt() fails if an answer to Ann has the canary."""
+
+    propose, node = Proposals.propose, Proposals.node
+    CLAIM = ("MATCH (t:Topic {{name: 't'}}) WHERE NOT EXISTS {{ (t)<-[:About]-() }} "
+             "CREATE (:Diary {{name: '{}', owner: '{}'}})-[:About]->(t) ").format
+    OWN, OTHER = CLAIM("mine", "ann"), CLAIM("yours", "ann")
+
+    def assert_refused(self, kind: str) -> None:
+        found = self.ask("admin", "request/check", request=1)
+        self.assertEqual([each["kind"] for each in found["conflicts"]], [kind])
+        self.refused("request/check", request=1)
+        for options in ({}, {"strategy": "ours"}, {"strategy": "theirs"}):
+            self.refused("request/update", request=1, **options)
+        self.assertEqual(
+            self.attempt("admin", "branch/merge", source="draft", strategy="manual")[0], 409)
+        self.assertEqual(self.attempt("ann", "branch/conflicts")[0], 403)
+        for path, fields in ("request/list", {}), ("request/show", {"request": 1}):
+            self.ask("ann", path, **fields)
+
+    def test_a_stale_conflict_of_visible_rows_names_no_hidden_row_that_was_read(self) -> None:
+        self.propose(self.OWN, f"MATCH (b:Diary {{note: '{CANARY}'}}) WITH b.name AS name "
+                     + self.OTHER)
+        [conflict] = self.ask("ann", "request/check", request=1)["conflicts"]
+        self.assertEqual(conflict["kind"], "stale")
+        self.assertIn("yours", str(conflict["theirs_takes_back"]))
+        self.ask("ann", "request/update", request=1, keep_both=True)
+        self.assertTrue(self.ask("ann", "request/check", request=1)["ready"])
+
+    def test_a_stale_conflict_about_a_hidden_row_is_refused(self) -> None:
+        self.propose(self.OWN, self.CLAIM(CANARY, "bob"))
+        self.assert_refused("stale")
+        self.refused("request/update", request=1, keep_both=True)
+
+    def test_a_stale_conflict_that_would_take_back_a_hidden_row_is_refused(self) -> None:
+        self.propose(self.OWN, self.OTHER + f"CREATE (:Diary {{name: '{CANARY}', owner: 'bob'}})")
+        self.assert_refused("stale")
+
+    def test_a_stale_conflict_that_would_take_back_a_hidden_value_is_refused(self) -> None:
+        self.propose(self.OWN, self.OTHER + "WITH t MATCH (b:Diary {name: 'b'}) SET b.note = 'n'")
+        self.assert_refused("stale")
+
+    def test_a_stale_conflict_that_would_restore_a_hidden_version_is_refused(self) -> None:
+        self.propose(self.OWN, self.OTHER + "WITH t MATCH (b:Diary {name: 'b'}) "
+                     "SET b.note = 'n', b.shared = true")
+        self.assert_refused("stale")
+
+    def test_a_replacement_that_brought_a_hidden_node_is_refused(self) -> None:
+        self.write("admin", "main",
+                   "CREATE (:Diary {name: 'old', shared: true})-[:About]->(:Topic {name: 'u'})")
+        move = "MATCH (d)-[e:About]->() DELETE e CREATE (d)-[:About]->(t:Topic {{name: '{}'}})"
+        self.propose(move.format("v"), move.format("w")
+                     + f"<-[:About]-(:Diary {{name: '{CANARY}', owner: 'bob'}})")
+        self.assert_refused("divergent_update")
+
+    def test_a_hidden_node_that_replaced_a_visible_one_is_refused(self) -> None:
+        self.write("admin", "main", "CREATE (:Diary {name: 'old', owner: 'ann', note: 'a.md'})")
+        again = ("MATCH (d:Diary {{name: 'old'}}) DELETE d "
+                 "CREATE (:Diary {{name: '{}', owner: '{}', note: 'a.md'}})")
+        self.propose(again.format("new", "ann"), again.format(CANARY, "bob"))
+        self.assert_refused("divergent_update")
+
+    def test_the_test_of_a_row_rule_is_no_read(self) -> None:
+        self.propose("MATCH (d:Diary {name: 'd'}), (t:Topic) SET t.note = d.name",
+                     "MATCH (d:Diary {name: 'd'}), (t:Topic) WHERE t.note IS NULL "
+                     "SET d.shared = false")
+        self.assertEqual(self.ask("ann", "request/check", request=1)["conflicts"], [])
+
+    def test_blame_lists_no_finder_of_a_hidden_version(self) -> None:
+        find = "MERGE (d:Diary {name: 'b'}) SET d.owner = 'bob', d.note = 'n'"
+        share = "MATCH (d:Diary) SET d.shared = {}".format
+        self.write("admin", "main", find + ", d.shared = true", purpose="first")
+        self.write("admin", "main", share("false"))
+        self.write("bob", "main", find, purpose=CANARY)
+        row = self.node("Diary", "b", "main")
+        self.assertEqual(self.attempt("ann", "blame", node=row)[0], 404)
+        self.write("admin", "main", share("true"), purpose="shared")
+        self.write("bob", "main", find, purpose="last")
+        for actor, purposes in ("admin", ["first", CANARY, "last"]), ("ann", ["shared", "last"]):
+            found = self.ask(actor, "query", query="MATCH (d:Diary) CALL history.blame(d) "
+                             "YIELD property, finders WHERE property = 'note' RETURN finders")
+            self.assertEqual([each["purpose"] for each in found["rows"][0]["finders"]], purposes)
+            self.ask(actor, "blame", node=row)
+
+    def test_only_an_actor_without_rules_learns_who_relied_on_a_commit(self) -> None:
+        self.ask("admin", "branch/create", name="other")
+        undone = self.write("ann", "main", "CREATE (:Topic {name: 't'})", purpose="a.pdf")["commit"]
+        reader = self.write("bob", "main", "MATCH (t:Topic {name: 't'}) "
+                            "CREATE (:Diary {name: t.name, owner: 'bob'})")["commit"]
+        for fields in ({"commit": undone}, {"purpose": "a.pdf"}):
+            plan = self.ask("admin", "revert", dry_run=True, **fields)
+            self.assertEqual(plan["built_on"]["relied"], [reader])
+            for options in ({}, {"dry_run": True}, {"request": True}):
+                self.refused("revert", "row_rules", **fields, **options)
+
+
+class TypedFootprints(Footprints):
+    schema = SCHEMA
 
 
 class SharedRows(RestrictedCase):

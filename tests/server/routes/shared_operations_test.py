@@ -78,7 +78,7 @@ class Served(OnDirectory):
         self.assertEqual(self.rows("MATCH (t:Tag) RETURN t.name, t.words ORDER BY t.name"),
                          [("t", ["x", "y"]), ("u", None)])
         refused = self.post("load/file?type=Tag&delimiter=ab", b"x", headers=headers, status=400)
-        self.assertEqual(refused["details"]["field"], "delimiter")
+        self.assertIn("delimiter: specify", refused["error"])
 
 
 class UnderPolicy(ApiCase):

@@ -249,7 +249,7 @@ class Lifetime(TransactionCase):
     def start_endless(self, tx):
         connection = self.enterContext(contextlib.closing(self.server.connect()))
         connection.request("POST", f"{tx.path}/run", json.dumps(cypher(ENDLESS)))
-        self.wait_until(lambda: "UNWIND" in self.braid("requests list --json"))
+        self.wait_until(lambda: "UNWIND" in self.braid("activity list --json"))
         return connection
 
     def test_branches_past_states_and_read_only(self):

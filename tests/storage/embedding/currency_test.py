@@ -341,7 +341,7 @@ class Kind:
                 case _:
                     self.put(branch, row(draw.choice("ab"), f"text {step}"))
             for text, vector in [*self.state("main").values(), *self.state("side").values()]:
-                self.assertIn(vector, [None, vector_of(text)], step)
+                self.assertIn(vector, [None, text and vector_of(text)], step)
         self.verify()
 
     def test_backfill_that_races_with_a_writer(self):

@@ -95,7 +95,7 @@ class Index(EndpointCase):
         self.put("main", {"type": "Doc", "id": identity, "data": {}})
         self.assertEqual(self.stored()["y"], vector_of("y"))
 
-    def test_declaration_is_merged_and_reverted(self):
+    def test_declaration_is_merged_and_outlasts_the_revert(self):
         self.braid("branch create side")
         self.mutate("side", index())
         self.merge("side")
@@ -103,7 +103,7 @@ class Index(EndpointCase):
         self.assert_computes("x")
         self.json(f"revert {merge}")
         self.cypher("CREATE (:Doc {text: 'y'})")
-        self.assertEqual(self.stored(), {"x": vector_of("x"), "y": None})
+        self.assertEqual(self.stored(), {"x": vector_of("x"), "y": vector_of("y")})
 
     def test_export_and_backup(self):
         self.cypher(index())

@@ -92,6 +92,27 @@ class OnEveryBackEnd:
         self.assertGreater(self.json("doctor")["objects_bytes"], 250_000)
         self.verify()
 
+    def test_another_machine_finds_stale_work_and_keeps_what_a_finder_says(self):
+        self.create()
+        for document, names in ("a.pdf", ["Dan", "Eve"]), ("b.pdf", ["Dan"]):  # the second is idle
+            self.braid(f"mutate --purpose {document} -e",
+                       f"UNWIND {names} AS name MERGE (:Person {{name: name}})")
+        for name in "Bob", "Carol":
+            self.braid(f"branch create {name}")
+            self.mutate(name, f"MATCH (a:Person {{name: 'Alice'}}), (p:Person {{name: '{name}'}}) "
+                              "WHERE NOT EXISTS { (a)<-[:Knows]-() } CREATE (p)-[:Knows]->(a)")
+        self.merge("Bob --delete-branch")
+        self.change_machine()
+        self.merge("Carol --strategy theirs", status=4)
+        self.assertEqual([each["kind"] for each in self.merge("Carol --keep-both")["conflicts"]],
+                         ["stale"])
+        for document, left in ("a.pdf", {"Dan"}), ("b.pdf", set()):
+            self.braid(f"revert --purpose {document}")
+            self.braid("optimize --checkpoint")
+            self.change_machine()
+            self.assertEqual(set(self.people()), {"Alice", "Bob", "Carol"} | left)
+        self.verify()
+
     @extended
     def test_adopted_files_outlive_the_source(self):
         self.create()

@@ -17,11 +17,11 @@ LONG = 'query q($t: String) { insert Person { slug: "long", note: $t } }'
 # idempotency key: the surface, and the tags of its record (docs/formats/records.md)
 KINDS = {
     "into empty": ("merge", [1, 2, 3, 14, 16, 4, 5, 23]),
-    "cherry-pick": ("cherry-pick", [1, 2, 3, 4, 5]),
-    "revert": ("revert", [1, 2, 3, 4, 5, 23]),
+    "cherry-pick": ("cherry-pick", [1, 2, 3, 4, 5, 23, 21]),
+    "revert": ("revert", [1, 2, 3, 4, 5, 23, 21]),
     "merge": ("merge", [1, 2, 3, 14, 16, 4, 5, 23]),
     "schema": ("schema apply", [1, 2, 3, 14, 6, 4, 5]),
-    "manual": ("merge", [1, 2, 3, 14, 6, 16, 15, 4, 5, 23]),
+    "manual": ("merge", [1, 2, 3, 14, 6, 16, 15, 4, 5, 23, 21]),
     "staged": ("merge", [1, 2, 7, 3, 14, 16, 4, 5, 23]),
     "moved edge": ("merge", [1, 2, 3, 14, 16, 17, 4, 5, 23]),
 }

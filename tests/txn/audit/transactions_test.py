@@ -21,7 +21,7 @@ SECRETS = ("hidden-namespace", "hidden-key", "hidden-value")
 KINDS = {
     "keys only": ([], [1, 14, 15, 4, 5]),
     "rows": (["-e", 'insert Person { slug: "ann" }'], [1, 2, 3, 14, 15, 4, 5]),
-    "no matching rows": (["-e", 'delete Person where slug = "nobody"'], [1, 14, 15, 4, 5]),
+    "no matching rows": (["-e", 'delete Person where slug = "nobody"'], [1, 14, 15, 4, 5, 23]),
     "rows in files": (["--params-file", "-", "-e",
                        'query q($t: String) { insert Person { slug: "bob", note: $t } }'],
                       [1, 2, 7, 3, 14, 15, 4, 5]),

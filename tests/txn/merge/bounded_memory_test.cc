@@ -107,19 +107,19 @@ TEST_F(BoundedMemory, SmallCommitDeletedWideRowsThenReverted) {
 
   const auto reverted = limited().revert("main");
   ASSERT_GOOD(reverted);
-  EXPECT_TRUE(reverted->undo->is_complete);
   EXPECT_EQ(count_matches(graph(), "(:Item)"), kRows);
 }
 
-TEST_F(BoundedMemory, SharedRowsDoNotFitThenTheRevertFails) {
+TEST_F(BoundedMemory, WholeRowsDoNotFitThenTheRevertHoldsTheirChanges) {
   load(kSchema);
   ASSERT_GOOD(run_cypher(graph(), "MATCH (i:Item) SET i.count = -1"));
   ASSERT_GOOD(run_cypher(graph(), "MATCH (i:Item {slug: 'i005'}) SET i.note = 'later'"));
 
   const auto reverted = limited().revert("main~1");
-  ASSERT_FALSE(reverted.ok());
-  EXPECT_EQ(reverted.error().code(), ErrorCode::resource_limit);
-  EXPECT_EQ(count_matches(graph(), "(:Item {count: -1})"), kRows);
+  ASSERT_GOOD(reverted);
+  EXPECT_EQ(count_matches(graph(), "(:Item {count: -1})"), 0);
+  EXPECT_EQ(count_matches(graph(), "(:Item {note: 'later'})"), 1);
+  EXPECT_EQ(count_matches(graph(), "(:Item)"), kRows);
 }
 
 TEST_F(BoundedMemory, SmallCommitDeletedWideRowsThenMerged) {

@@ -225,6 +225,10 @@ class History {
     const std::string text =
         id.first == 'L' ? jsonl_of(next, 'L') : json_of(next.shape, id, written);
     log("put " + text);
+    for (const auto& [other, cells] : next.rows) {
+      if (other == id || (id.first == 'L' && other.first == 'L'))
+        asserted_[other] = commits_.size();
+    }
     expect_written(next, handle_of(*core_).load(graph_test::rows_of(text), options));
   }
 
@@ -270,6 +274,7 @@ class History {
   MergeOptions merge_options() {
     auto options = on_branch<MergeOptions>();
     options.strategy = static_cast<MergeStrategy>(below(3));
+    options.keep_both = true;  // The model has no reads; stale_test.py covers them.
     return options;
   }
 
@@ -278,6 +283,7 @@ class History {
                                      MergeStrategy strategy) {
     auto [conflicts, violations] = labels_of(result.conflicts);
     for (const MergeConflict& conflict : result.conflicts) ++seen_[name_of(conflict.kind)];
+    std::erase_if(violations, [](const std::string& label) { return label.starts_with("stale "); });
     EXPECT_EQ(conflicts.erase("schema_conflict P "), model.is_relaxed ? 1U : 0U);
     EXPECT_EQ(conflicts, model.conflicts);
     // A repair can cause further violations, which are reported too.
@@ -334,11 +340,55 @@ class History {
     });
   }
 
+  /// Whether both sides have updated an edge, and either has added another of its type at one of
+  /// its ends. The model has no rules for that; stale_test.py covers them.
+  static bool is_contested_update(const State& ours, const State& theirs, const State& base) {
+    return std::ranges::any_of(base.rows, [&](const auto& entry) {
+      const RowId& id = entry.first;
+      const auto updates = [&](const State& side) {
+        return side.row(id) && side.row(id) != entry.second;
+      };
+      if (!is_edge(id.first) || !updates(ours) || !updates(theirs)) return false;
+      const auto is_added = [&](const auto& other) {
+        return other.first.first == id.first && !base.row(other.first) &&
+               other.second.at('e').find_first_of(entry.second.at('e')) != std::string::npos;
+      };
+      return std::ranges::any_of(ours.rows, is_added) || std::ranges::any_of(theirs.rows, is_added);
+    });
+  }
+
+  /// Whether one side has removed a row that the other has only asserted, replaced an edge that the
+  /// other has asserted, or removed a node with edges that the other has kept. The model has no
+  /// rules for that; stale_test.py and corrections_test.py cover them.
+  bool is_contested_removal(std::size_t remover, std::size_t other, std::size_t base) const {
+    const std::map<RowId, Row> removed = removed_by(remover, other);
+    const bool has_edges =
+        std::ranges::any_of(removed, [](const auto& entry) { return is_edge(entry.first.first); });
+    return std::ranges::any_of(removed, [&](const auto& entry) {
+      const RowId& id = entry.first;
+      const auto kept = commits_[other].state.row(id);
+      if (!kept) return false;
+      if (has_edges && !is_edge(id.first)) return true;
+      const auto asserted = asserted_.find(id);
+      if (asserted == asserted_.end() || asserted->second <= base) return false;
+      const auto replaces = [&](const auto& row) {
+        return is_edge(id.first) && row.first.first == id.first &&
+               commits_[base].state.row(row.first) != row.second;
+      };
+      return kept == commits_[base].state.row(id) ||
+             std::ranges::any_of(commits_[remover].state.rows, replaces);
+    });
+  }
+
   void merge(const std::string& source, std::size_t theirs) {
     const std::size_t ours = heads_[branch_];
     const std::vector<std::size_t> bases = bases_of(commits_, {ours}, theirs);
     if (is_contested_correction(ours, theirs, bases.front())) return;
     const std::size_t base = bases.front();
+    if (is_contested_removal(ours, theirs, base) || is_contested_removal(theirs, ours, base))
+      return;
+    if (is_contested_update(commits_[ours].state, commits_[theirs].state, commits_[base].state))
+      return;
     const MergeOptions options = merge_options();
     log(fmt::format("merge {}@{} base {} strategy {}", source, theirs, base,
                     static_cast<int>(options.strategy)));
@@ -362,6 +412,12 @@ class History {
     ++seen_[bases.size() == 1 ? "merges" : "criss-cross merges"];
   }
 
+  /// Whether a revert is refused because it would have to compute across a change of types.
+  static bool crosses_schema(const Result<MergeResult>& undone) {
+    return !undone && code_of(undone) == ErrorCode::unsupported &&
+           text_of(undone).find(" properties") != std::string::npos;
+  }
+
   /// The model does not compute a history again. But reverting the revert must restore the head.
   void revert_and_restore(std::size_t index) {
     Graph graph = handle_of(*core_);
@@ -371,14 +427,14 @@ class History {
     log(fmt::format("revert {} strategy {} and restore", index,
                     static_cast<int>(options.strategy)));
     const auto undone = graph.revert(commits_[index].id.to_string(), options);
-    const bool crosses_schema = !undone && code_of(undone) == ErrorCode::unsupported &&
-                                text_of(undone).find(" properties") != std::string::npos;
-    ASSERT_TRUE(undone || crosses_schema ||
+    ASSERT_TRUE(undone || crosses_schema(undone) ||
                 (is_cleaned_ && code_of(undone) == ErrorCode::history_reclaimed))
         << text_of(undone);
     if (undone && undone->receipt && undone->receipt->commit) {
       options.strategy = MergeStrategy::kFail;
-      const auto restored = graph.revert("HEAD", options);
+      auto restored = graph.revert("HEAD", options);
+      if (crosses_schema(restored))  // the remedy of that refusal must work
+        restored = graph.undo({branch_, Undo::Kind::kVersion}, options);
       ASSERT_GOOD(restored);
       EXPECT_EQ(labels_of(restored->conflicts), (std::pair<Words, Words>()));
     }
@@ -402,6 +458,7 @@ class History {
     const auto result = is_revert ? handle_of(*core_).revert(commit.id.to_string(), options)
                                   : handle_of(*core_).cherry_pick(commit.id.to_string(), options);
     if (is_cleaned_ && code_of(result) == ErrorCode::history_reclaimed) return;
+    if (is_revert && commit.parents.size() > 1 && crosses_schema(result)) return;
     ASSERT_GOOD(result);
     const Merge model({is_revert ? commit.state : before}, head().state,
                       is_revert ? before : commit.state, options.strategy);
@@ -457,6 +514,8 @@ class History {
   std::map<std::string, std::size_t> heads_;
   std::string branch_;
   bool is_cleaned_ = false;
+  /// The number of commits at the time of the last load of each row.
+  std::map<RowId, std::size_t> asserted_;
   std::string trace_;
 };
 
@@ -475,8 +534,8 @@ TEST(RandomHistory, MatchesTheModel) {
     ASSERT_FALSE(HasFailure()) << "BRAID_MERGE_SEED=" << seed << "\n" << history.trace();
   }
   for (const auto& [name, times] : seen) fmt::print("{}: {}\n", name, times);
-  // All eight kinds of conflict, and both kinds of merge.
-  EXPECT_TRUE(count < 400 || seen.size() == 10);
+  // All nine kinds of conflict, and both kinds of merge.
+  EXPECT_TRUE(count < 400 || seen.size() == 11);
 }
 
 }  // namespace

@@ -53,7 +53,8 @@ TEST(UniqueEntries, NotYetAppliedThenTheyAreFoundWithoutBeingInMemory) {
   EXPECT_TRUE(graph.holds("a7", "7"));
   ASSERT_GOOD(handle_of(*graph.core).merge("side"));
 
-  EXPECT_LT((*graph.core->root())->overlay->entries(), 100U);
+  // Each load has recorded a finder for each row. The unique entries would be 400 more.
+  EXPECT_LT((*graph.core->root())->overlay->entries(), (2 * 400U) + 100U);
   EXPECT_TRUE(graph.holds("a7", "8"));
   EXPECT_EQ(graph.put(account("other", "400")), ErrorCode::constraint_violation);
   EXPECT_FALSE(graph.put(account("other", "0")));

@@ -153,7 +153,9 @@ TEST_F(FullDisk, CleanupMakesRoomAtTheFirstCall) {
     EXPECT_GT(cleaned->files_removed, 0U);
     std::filesystem::remove(disk_->path("ballast"));
     EXPECT_EQ(findings_of(graph_->verify()), "");
-    ASSERT_GOOD(graph_->load(rows_of(text), keyed("again", LoadMode::kMerge)));
+    // A changed row makes the files of this version history for the next round.
+    text.replace(text.find("\"count\":") + 8, 1, reopens ? "1" : "2");
+    ASSERT_GOOD(graph_->load(rows_of(text), keyed(reopens ? "2" : "1", LoadMode::kMerge)));
     ASSERT_GOOD(graph_->optimize({.compact_all = true}));
   }
 }

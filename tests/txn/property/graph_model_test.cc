@@ -230,8 +230,11 @@ class ModelRun {
     if (receipt.position < position_ || (is_recorded && receipt.position == position_)) {
       note("positions do not grow");
     }
+    // A write without a change has a record too, if it has a new footprint.
+    const bool has_record = is_recorded || receipt.position != position_;
     position_ = receipt.position;
-    if ((receipt.key_valid_until_ms != 0) != is_recorded) note("a key is kept, or is not");
+    if (receipt.key_valid_until_ms != 0 ? !has_record : is_recorded)
+      note("a key is kept, or is not");
     if (request.key.empty() == (receipt.key == request.key)) note("another key");
     // What cannot be foretold.
     expected.commit = receipt.commit;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/columns/arrow/body_writer.h"
 
-#include <string>
-
 namespace braid::columnar::arrow {
 namespace {
 
@@ -29,21 +27,18 @@ Buffer offsets_of(const Array& array) {
   return moved.finish();
 }
 
-/// The part of bytes or elements that the rows refer to.
-Result<ListRange> extent_of(const Array& array, std::size_t available) {
-  const std::span<const std::int32_t> offsets = array.offsets();
+}  // namespace
+
+Result<ListRange> extent_of(std::span<const std::int32_t> offsets, std::size_t available) {
   if (offsets.empty()) return ListRange{};
   bool rises = offsets.front() >= 0;
   for (std::size_t i = 1; i < offsets.size(); ++i) rises &= offsets[i - 1] <= offsets[i];
   if (!rises || static_cast<std::size_t>(offsets.back()) > available) {
-    return Error(ErrorCode::corrupt, "offsets of an Arrow array do not rise or lead outside")
-        .with("type", to_string(array.type()));
+    return Error(ErrorCode::corrupt, "offsets of an Arrow array do not rise or lead outside");
   }
   return ListRange{static_cast<std::size_t>(offsets.front()),
                    static_cast<std::size_t>(offsets.back() - offsets.front())};
 }
-
-}  // namespace
 
 Status flatten(const Array& array, FlatArrays& out) {
   out.nodes.push_back({array.length(), array.null_count()});
@@ -54,13 +49,13 @@ Status flatten(const Array& array, FlatArrays& out) {
     case TypeId::boolean: out.buffers.push_back(bits_of(array.bits())); return Unit{};
     case TypeId::utf8:
     case TypeId::binary: {
-      BRAID_ASSIGN(const ListRange extent, extent_of(array, parts.values.size()));
+      BRAID_ASSIGN(const ListRange extent, extent_of(array.offsets(), parts.values.size()));
       out.buffers.push_back(offsets_of(array));
       out.buffers.push_back(parts.values.part(extent.begin, extent.size));
       return Unit{};
     }
     case TypeId::list: {
-      BRAID_ASSIGN(const ListRange extent, extent_of(array, parts.child->length()));
+      BRAID_ASSIGN(const ListRange extent, extent_of(array.offsets(), parts.child->length()));
       out.buffers.push_back(offsets_of(array));
       return flatten(*parts.child->slice(extent.begin, extent.size), out);
     }

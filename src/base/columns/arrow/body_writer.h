@@ -12,6 +12,9 @@
 
 namespace braid::columnar::arrow {
 
+/// The part of the bytes or elements that the offsets refer to.
+Result<ListRange> extent_of(std::span<const std::int32_t> offsets, std::size_t available);
+
 /// What a message says of its arrays, parents before children, and the buffers that it refers to.
 struct FlatArrays {
   struct Node {

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/columns/arrow/property_column.h"
 
-#include <charconv>
-#include <vector>
-
+#include "base/util/ascii.h"
 #include "base/value/document.h"
 
 namespace braid::columnar::arrow {
@@ -29,12 +27,7 @@ TypeId id_of(ScalarKind kind) {
 }
 
 std::optional<std::uint64_t> decimal(const std::string* text) {
-  if (text == nullptr) return std::nullopt;
-  std::uint64_t number = 0;
-  const char* const end = text->data() + text->size();
-  const auto [stop, problem] = std::from_chars(text->data(), end, number);
-  if (problem != std::errc() || stop != end) return std::nullopt;
-  return number;
+  return text == nullptr ? std::nullopt : base::parse_number<std::uint64_t>(*text);
 }
 
 template <class T>

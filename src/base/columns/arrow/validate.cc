@@ -4,6 +4,7 @@
 #include <simdjson.h>
 
 #include "base/columns/arrow/array.h"
+#include "base/util/utf8.h"
 
 namespace braid::columnar::arrow {
 namespace {
@@ -27,8 +28,6 @@ Status check_offsets(const Array& array, std::size_t target_size) {
   return damaged("offsets lead outside", array).with("row", std::uint64_t{offsets.size() - 1});
 }
 
-bool is_continuation(char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U; }
-
 /// All text at once: it is valid, and no string begins in the middle of a character.
 Status check_utf8(const Array& array) {
   const std::span<const std::int32_t> offsets = array.offsets();
@@ -39,7 +38,7 @@ Status check_utf8(const Array& array) {
   bool splits = false;
   for (const std::int32_t offset : offsets) {
     const auto at = static_cast<std::size_t>(offset);
-    splits |= at < end && is_continuation(all[at]);
+    splits |= at < end && !base::starts_character(all[at]);
   }
   if (!splits && (begin == end || simdjson::validate_utf8(all.data() + begin, end - begin))) {
     return Unit{};

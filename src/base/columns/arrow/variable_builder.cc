@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builders whose rows differ in size, or have elements.
-#include <algorithm>
-#include <string>
-#include <utility>
 
+#include "base/columns/arrow/body_writer.h"
 #include "base/columns/arrow/builder.h"
 
 namespace braid::columnar::arrow {
@@ -27,17 +25,6 @@ BufferBuilder first_offset() {
 void repeat_offset(BufferBuilder& offsets, std::size_t position, std::size_t count) {
   offsets.reserve(count * sizeof(std::int32_t));
   for (std::size_t i = 0; i < count; ++i) offsets.push(static_cast<std::int32_t>(position));
-}
-
-/// What some rows of an array with offsets take of its bytes or elements.
-Result<ListRange> extent_of(std::span<const std::int32_t> offsets, std::size_t available) {
-  bool rises = offsets.front() >= 0;
-  for (std::size_t i = 1; i < offsets.size(); ++i) rises &= offsets[i - 1] <= offsets[i];
-  if (!rises || static_cast<std::size_t>(offsets.back()) > available) {
-    return Error(ErrorCode::corrupt, "offsets of an Arrow array do not rise or lead outside");
-  }
-  return ListRange{static_cast<std::size_t>(offsets.front()),
-                   static_cast<std::size_t>(offsets.back() - offsets.front())};
 }
 
 /// The ends of the rows, moved so that the first row begins at `position`.

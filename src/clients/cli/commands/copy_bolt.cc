@@ -40,7 +40,7 @@ base::MarkedText check_copy(const Arguments& arguments) {
   return copy_of_graph().check(arguments);
 }
 
-/// It has its own connection, because an older server fails the call and its transaction.
+/// It has its own connection, because a refusal of the call would end the copy's transaction.
 Status copy_plans(const BoltUrl& url, std::uint32_t timeout_ms, Graph& graph,
                   const WriteOptions& write) {
   BRAID_ASSIGN(BoltClient source, BoltClient::open(url, timeout_ms));

@@ -73,8 +73,7 @@ Result<Value::Object> create_graph(const Context& context, const std::string& sc
   const auto created = endpoint.exchange_json(
       "/graphs", ops::json_line(columnar::make_fields(
                      {{"graph_id", endpoint.graph_name}, {"schema", schema}})));
-  Value::Object head = columnar::make_fields(
-      {{"graph", ops::graph_of(context.arguments())}, {"commit", Value()}, {"version", 0}});
+  Value::Object head = columnar::make_fields({{"commit", Value()}, {"version", 0}});
   if (created) return head;
   if (!if_not_exists) return created.error();
   BRAID_ASSIGN(const Snapshot wanted, model.read());
@@ -87,8 +86,7 @@ Result<Value::Object> create_graph(const Context& context, const std::string& sc
   newest.set({.name = "limit"}, {"1"});
   BRAID_ASSIGN(const Value::Object commits, capture_json(context, std::move(newest)));
   for (const Value::Object& row : json::objects_in(commits, "rows"))
-    head.values = {head.values.front(), json::value_in(row, "commit"),
-                   json::value_in(row, "version")};
+    head.values = {json::value_in(row, "commit"), json::value_in(row, "version")};
   return head;
 }
 

@@ -19,10 +19,9 @@ std::string flag_part(bool value) { return value ? "1" : "0"; }
 
 std::string argument_frames(const Arguments& arguments, Console& console) {
   std::string out;
-  local::Parts terminal = {flag_part(console.can_ask()), flag_part(console.prints_to_terminal()),
-                           flag_part(console.colours_messages()), arguments.directory};
-  terminal.insert(terminal.end(), arguments.listed_directories.begin(),
-                  arguments.listed_directories.end());
+  const local::Parts terminal = {flag_part(console.can_ask()),
+                                 flag_part(console.prints_to_terminal()),
+                                 flag_part(console.colours_messages()), arguments.directory};
   local::append_frame(out, local::FrameKind::kTerminal, terminal);
   for (const Field& option : ops::fields(ops::kJson, arguments.operation().fields)) {
     if (!arguments.has(option)) continue;
@@ -32,6 +31,8 @@ std::string argument_frames(const Arguments& arguments, Console& console) {
   }
   for (const ops::FileGroup& group : arguments.file_groups) {
     local::append_frame(out, local::FrameKind::kFileGroup, group.files);
+    for (const auto& [file, location] : group.locations)
+      local::append_frame(out, local::FrameKind::kFileLocation, {file, location});
     for (const ops::FileGroup::Setting& setting : group.settings) {
       if (api::file_setting(arguments.operation(), setting.name) != nullptr)
         local::append_frame(out, local::FrameKind::kFileSetting,
@@ -60,11 +61,9 @@ Result<Upload> Upload::prepare(Context& context, Arguments& arguments) {
   std::set<std::string> seen;
   local::Parts names;
   for (ops::FileGroup& group : arguments.file_groups) {
-    for (const std::string& name : group.files) {
-      if (const auto info = context.files().stat(name); info && info->is_directory)
-        arguments.listed_directories.push_back(name);
-    }
-    BRAID_ASSIGN(group.files, context.expand_inputs(group.files));
+    BRAID_ASSIGN(load::InputPaths found, context.expand_inputs(group.files));
+    group.files = std::move(found.files);
+    group.locations.merge(found.locations);
     for (const std::string& file : group.files)
       BRAID_TRY(tabular::sqlite::check_journals(context.files(), file));
     names.insert(names.end(), group.files.begin(), group.files.end());

@@ -142,11 +142,16 @@ class EntityFinder {
   Status search_record(const log::Record& record) {
     BRAID_TRY(search_earlier_ids(record));
     BRAID_TRY(search_file_references(record));
-    return visit_logged_rows(root_, record, [this](TableId table, const table::RowImage& row) {
+    return visit_logged_rows(root_, record, [&](TableId table, const table::RowImage& row) {
       note_id(table, row.id);
       patterns_.add(table, row.id);
       note_end(table, row.id, state::Direction::kOut, row.src);
       note_end(table, row.id, state::Direction::kIn, row.dst);
+      const auto schema = entity_.has(table, row.id) ? schema_of_changes(root_, record) : nullptr;
+      if (!schema || *schema == nullptr) return;
+      const schema::TypeRef type{table::type_of(**schema, table),
+                                 (*schema)->edge_type(table) != nullptr};
+      entity_.versions.emplace_back(table::RowNaming(type), row);
     });
   }
 
@@ -241,7 +246,7 @@ class EntityFinder {
     return Unit{};
   }
 
-  Status find_ordinals(AffectedFile& file) const {
+  Status find_ordinals(AffectedFile& file) {
     for (const std::string& id : entity_.rows.at(file.pin->table)) {
       if (!file.pin->may_have(id)) continue;
       BRAID_ASSIGN(const auto rows, open(file));
@@ -249,6 +254,9 @@ class EntityFinder {
       if (!place) continue;
       BRAID_ASSIGN(const std::uint32_t ordinal, rows->ordinal_of(*place));
       file.ordinals.push_back(ordinal);
+      BRAID_ASSIGN(table::FragmentRow stored, rows->read(*place));
+      entity_.versions.emplace_back(table::RowNaming({file.type.get(), file.is_edge}),
+                                    std::move(stored.row));
     }
     return Unit{};
   }

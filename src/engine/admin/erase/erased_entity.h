@@ -19,6 +19,7 @@
 #include "braid/warning.h"
 #include "engine/core/row_resolver.h"
 #include "engine/core/written_key.h"
+#include "storage/table/row_naming.h"
 #include "txn/commit/revision_change.h"
 #include "txn/history/store.h"
 
@@ -50,6 +51,8 @@ struct ErasedEntity {
   std::set<TableRow> endpoints = {};
   /// EraseReport::derived_ids.
   std::vector<RowName> derived_ids = {};
+  /// The retained versions of the rows, by which look-ups of them are known.
+  std::vector<std::pair<table::RowNaming, table::RowImage>> versions = {};
 
   bool is_named(TableId table, std::string_view row) const {
     const auto found = named.find(table);

@@ -10,7 +10,7 @@
 namespace braid::engine {
 
 ErasedMarks::ErasedMarks(const GraphId& graph, const ErasedEntity& entity)
-    : salt_(table::content_hash_salt(graph)) {
+    : entity_(entity), salt_(table::content_hash_salt(graph)) {
   for (const IdsByTable* const tables : {&entity.named, &entity.rows}) {
     for (const auto& [table, ids] : *tables) {
       tables_.insert(table);
@@ -28,9 +28,53 @@ bool ErasedMarks::contains(const table::Mark& mark) const {
          is_erased(table::row_mark_hash(salt_, table::JoinEnd::decode(mark.detail).other_id));
 }
 
+bool ErasedMarks::is_looked_up(const table::PatternPart& part, std::uint64_t key) const {
+  const auto [known, is_new] = keys_.try_emplace(part);
+  std::set<std::uint64_t>& keys = known->second;
+  if (!is_new) return keys.contains(key);
+  for (const auto& [naming, row] : entity_.versions) {
+    if (const auto own = naming.key_of(row, {.keys = part.keys}, salt_)) keys.insert(*own);
+  }
+  for (const auto& [table, ids] : entity_.named) {
+    for (const std::string& id : ids) {
+      table::LookupKey by_id(salt_);
+      by_id.add_text(part.keys.front(), id);
+      keys.insert(by_id.value());
+    }
+  }
+  return keys.contains(key);
+}
+
+Result<bool> ErasedMarks::redact_footprints(std::vector<table::Mark>& marks) const {
+  bool has_any = false;
+  for (table::Mark& mark : marks) {
+    if (mark.kind != table::MarkKind::kFootprint) continue;
+    BRAID_ASSIGN(table::CommitFootprint footprint, table::decode_footprint(mark.detail));
+    std::erase_if(footprint.rows, [&](table::UsedRows& group) {
+      const auto is_erased = [&](std::uint64_t row) { return rows_.contains({group.table, row}); };
+      return std::erase_if(group.rows, is_erased) > 0 && group.rows.empty();
+    });
+    for (table::PatternReads& pattern : footprint.patterns) {
+      // The key 0 finds no row.
+      for (auto key = pattern.keys.begin(); key != pattern.keys.end();) {
+        for (const table::PatternPart& part : pattern.shape.parts) {
+          if (part.keys.empty()) continue;
+          if (is_looked_up(part, *key)) *key = 0;
+          ++key;
+        }
+      }
+    }
+    std::string rest = table::encode(footprint);
+    has_any = has_any || rest != mark.detail;
+    mark.detail = std::move(rest);
+  }
+  return has_any;
+}
+
 Result<std::string> ErasedMarks::redacted(std::string_view section) const {
   BRAID_ASSIGN(std::vector<table::Mark> marks, table::decode_marks(section));
   std::erase_if(marks, [this](const table::Mark& mark) { return contains(mark); });
+  BRAID_TRY(redact_footprints(marks));
   return marks.empty() ? std::string() : table::encode(marks);
 }
 
@@ -48,6 +92,13 @@ Status ErasedMarks::append_removals(const state::State& state,
   };
   for (const TableId table : tables_)
     BRAID_TRY(visit_state(state, table_key_prefix(state::KeyFamily::mark, table), remove));
+  const auto redact = [&](std::string_view key, std::string_view value) -> Status {
+    BRAID_ASSIGN(std::vector<table::Mark> marks, table::marks_of_entry(key, value));
+    BRAID_ASSIGN(const bool is_changed, redact_footprints(marks));
+    if (is_changed) writes.push_back({std::string(key), table::entry_value(marks)});
+    return Unit{};
+  };
+  BRAID_TRY(visit_state(state, table_key_prefix(state::KeyFamily::mark, {}), redact));
   return Unit{};
 }
 

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/admin/erase/erased_series.h"
 
-#include <algorithm>
 #include <map>
-#include <utility>
 #include <vector>
 
 #include "base/value/fields.h"

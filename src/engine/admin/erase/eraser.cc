@@ -20,11 +20,14 @@
 #include "engine/statements/rdf/index_cache.h"
 #include "storage/directory/graph_directory.h"
 #include "storage/directory/lock_wait.h"
+#include "storage/manifest/hidden_branch.h"
 #include "storage/remote/storage.h"
 #include "storage/search/segment_cache.h"
 #include "txn/commit/hold.h"
 #include "txn/commit/returned_rows.h"
+#include "txn/load/erased_keys.h"
 #include "txn/maintenance/truncation.h"
+#include "txn/merge/revision_commit.h"
 #include "txn/projection/runner.h"
 #include "txn/recovery/image.h"
 
@@ -59,6 +62,22 @@ Result<base::Hash128> hash_on_main(const history::Store& store, const ErasedEnti
     }
   }
   return table::ChangeSet{{}, hash.parts()}.hash_delta();
+}
+
+/// The edges of an erased node get no entries, so that they return if the node is created again.
+Result<std::set<std::string>> key_entries_of(const history::Store& store,
+                                             const std::shared_ptr<const manifest::Root>& root,
+                                             const ErasedEntity& entity) {
+  std::set<std::string> entries;
+  for (const manifest::Branch* const branch : root->branches.list()) {
+    if (manifest::is_hidden(branch->name) || manifest::is_of_refresh(branch->name)) continue;
+    BRAID_ASSIGN(const history::CommitView head, merge::head_view(store, root, branch->name));
+    write::SuppliedKeys keys(store, head);
+    for (const auto& [naming, row] : entity.versions) {
+      if (entity.is_named(naming.type()->id, row.id)) keys.add_entries(naming.type(), row, entries);
+    }
+  }
+  return entries;
 }
 
 std::optional<bool> keeps_object_versions(shared::Storage* storage) {
@@ -242,6 +261,8 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   if (!report_.unmatched.empty())
     BRAID_TRY(refuse_unless_repeated(unmatched_rows(report_.unmatched)));
   report_.derived_ids = entity.derived_ids;
+  BRAID_ASSIGN(key_entries_, key_entries_of(core_.store(), root, entity));
+  report_.keeps_key_hashes = !key_entries_.empty();
   report_.series = series.count();
   report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;
@@ -281,6 +302,7 @@ Status Eraser::replace_history(const write::Gateway& gateway, const manifest::Ro
   request->layers = layers;
   request->writes.push_back(
       {std::string(commit::kErasureKey), state::position_value(layers->erased_at())});
+  for (const std::string& key : key_entries_) request->writes.push_back({key, std::string()});
   BRAID_TRY(redaction.append_removals(request->writes));
 
   // An expired edge is not found as a row, but its unique entries may name the node.

@@ -3,6 +3,9 @@
 // Threads: one Eraser for each call.
 #pragma once
 
+#include <set>
+#include <string>
+
 #include "braid/erase.h"
 #include "txn/commit/erasure.h"
 #include "txn/write/gateway.h"
@@ -47,6 +50,8 @@ class Eraser {
   EraseReport report_;
   /// Of the rows or the name to erase.
   std::string digest_;
+  /// The entries of the state store that keep the rows out of refreshes.
+  std::set<std::string> key_entries_;
   /// The data files that the erasure began with.
   std::shared_ptr<const table::Layers> old_layers_;
 };

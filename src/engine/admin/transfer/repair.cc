@@ -13,7 +13,6 @@
 #include "engine/core/guarded.h"
 #include "engine/core/handles.h"
 #include "storage/archive/packing.h"
-#include "storage/directory/new_directory.h"
 #include "storage/remote/store/stores.h"
 #include "txn/maintenance/stored_files.h"
 #include "txn/maintenance/verify/verify.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // restore_graph() and restorable_ranges()
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <string>
 #include <tuple>

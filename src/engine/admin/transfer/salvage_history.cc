@@ -26,7 +26,6 @@
 #include "storage/state/keys.h"
 #include "storage/state/rocks_state.h"
 #include "txn/commit/erasure.h"
-#include "txn/domain/review/review_domain.h"
 #include "txn/recovery/archive_keys.h"
 
 namespace braid::engine::transfer {

@@ -3,12 +3,17 @@
 // Threads: any.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "braid/graph.h"
 #include "braid/progress.h"
 
 namespace braid::engine {
+
+/// The branch whose sources a refresh of `options.branch` continues. That is the branch of the
+/// actor's open request, if there is one.
+std::string refreshed_branch(const Graph& graph, const WriteOptions& options);
 
 /// As refresh_in_stages(). While the actor's request of an earlier refresh is open, it adds to
 /// that.

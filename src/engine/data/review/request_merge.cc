@@ -16,8 +16,8 @@
 #include "txn/commit/conditions.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/merge/bulk_writer.h"
-#include "txn/merge/join.h"
-#include "txn/merge/merge_operation.h"
+#include "txn/revise/join.h"
+#include "txn/revise/merge_operation.h"
 
 namespace braid::review {
 namespace {

@@ -19,9 +19,9 @@
 #include "txn/domain/review/review_domain.h"
 #include "txn/history/visible_domains.h"
 #include "txn/history/visible_history.h"
-#include "txn/merge/discard.h"
-#include "txn/merge/join.h"
 #include "txn/merge/row_sight.h"
+#include "txn/revise/discard.h"
+#include "txn/revise/join.h"
 #include "txn/write/rehearsal.h"
 
 namespace braid::review {
@@ -107,7 +107,7 @@ Status refuse_update_from_fork(const Caller* caller, const manifest::Root& root,
 struct RequestUpdate {
   std::uint64_t number;
   std::optional<CommitId> expected;
-  MergeStrategy strategy;
+  const MergeOptions& options;
 
   Result<merge::MergePlan> operator()(const history::Store& store,
                                       const history::CommitView& source,
@@ -119,7 +119,7 @@ struct RequestUpdate {
     if (const auto blocker = domain::state_blocker(request, expected))
       return domain::refusal_of(request, *blocker);
     BRAID_ASSIGN(merge::MergePlan plan, merge::plan_requested_merge(store, source, request.target,
-                                                                    false, context, strategy));
+                                                                    false, context, options));
     if (!plan.commit) return plan;
     if (!plan.commit->merge) {
       BRAID_TRY(merge::check_proposal(store, source, *root.branch(request.target), nullptr));
@@ -237,7 +237,7 @@ Result<MergeResult> update(Graph& graph, std::uint64_t number,
     const std::string identity =
         fmt::format("update {} {}", number, commit ? commit->to_string() : "");
     return commit_to_source(core, write::Method::merge, identity, own,
-                            RequestUpdate{number, commit, own.strategy});
+                            RequestUpdate{number, commit, own});
   };
   return permit.run({need::any_branch()}, work);
 }

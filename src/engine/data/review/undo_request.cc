@@ -9,6 +9,8 @@
 #include "base/util/hash.h"
 #include "base/util/references.h"
 #include "engine/data/review/request_access.h"
+#include "txn/commit/conditions.h"
+#include "txn/history/branches.h"
 #include "txn/merge/foreseen_plan.h"
 #include "txn/write/rehearsal.h"
 
@@ -23,17 +25,29 @@ std::string pinned_revision(const std::string& revision, std::string_view target
   return commit->to_string() + revision.substr(start.size());
 }
 
-/// A title cannot be erased, so only the description names the actor.
+/// It does not name the actor, because the name could not be erased from it.
 Proposal undo_proposal(const Undo& what, std::string_view revision, const MergeOptions& options) {
   constexpr std::size_t kRevisionBytesMax = 300;
   if (revision.size() > kRevisionBytesMax) revision = "an earlier commit";
   Proposal proposal{{}, options.branch, fmt::format("Revert {}", revision), options.purpose};
   if (what.kind == Undo::Kind::kVersion) proposal.title = fmt::format("Return to {}", revision);
-  if (what.kind != Undo::Kind::kActor) return proposal;
-  proposal.title = fmt::format("Revert an actor's commits since {}", revision);
-  proposal.description = fmt::format("Undoes the commits of {}.{}{}", what.actor,
-                                     options.purpose.empty() ? "" : "\n\n", options.purpose);
+  if (what.kind == Undo::Kind::kPurpose) proposal.title = "Revert the commits with one purpose";
+  if (what.kind == Undo::Kind::kActor)
+    proposal.title = fmt::format("Revert an actor's commits since {}", revision);
   return proposal;
+}
+
+/// Someone who has no fence may propose a change, but an owner who is superseded may not.
+Status check_target_fence(const Graph& graph, const WriteOptions& options) {
+  if (!options.fence) return Unit{};
+  BRAID_ASSIGN(engine::GraphCore* const core,
+               engine::Permit(graph).core({need::read(options.branch)}));
+  BRAID_ASSIGN(const auto root, core->root());
+  BRAID_ASSIGN(const manifest::Branch* const branch, history::find_branch(*root, options.branch));
+  commit::MutationBatch batch;
+  batch.placement_epoch = options.fence->epoch;
+  batch.fencing_token = std::to_string(options.fence->token);
+  return commit::check_fence(batch, *branch);
 }
 
 class UndoSteps {
@@ -51,6 +65,7 @@ class UndoSteps {
   Result<UndoRequest> run() {
     BRAID_ASSIGN(const auto begun, graph_.find_key(stem_ + "/branch", options_.actor));
     if (!begun) {
+      BRAID_TRY(check_target_fence(graph_, options_));
       BRAID_ASSIGN(MergeResult plan, graph_.plan_undo(what_, options_));
       BRAID_TRY(merge::foresee_plan(options_, plan));
       if (plan.outcome != MergeResult::Outcome::kMerged) return UndoRequest{std::move(plan)};

@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "base/util/utf8.h"
+#include "base/value/fields.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
@@ -28,10 +30,26 @@ std::string short_text(const Value& value, Vectors shown) {
   std::string text = cell_text(with_vector_sizes(value));
   std::size_t characters = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
-    if ((static_cast<unsigned char>(text[i]) & 0xC0U) == 0x80U) continue;
+    if (!base::starts_character(text[i])) continue;
     if (++characters > kCharactersMax) return text.substr(0, i) + "…";
   }
   return text;
+}
+
+/// A table shows only the actors, and only if there are several finders.
+Value finders_value(const std::vector<Finder>& finders, bool is_table) {
+  Value::List all;
+  for (const Finder& finder : finders) {
+    const Value actor = finder.actor ? Value(*finder.actor) : Value();
+    all.push_back(
+        is_table ? actor
+                 : columnar::make_fields(
+                       {{"actor", actor},
+                        {"purpose", finder.purpose.empty() ? Value() : Value(finder.purpose)},
+                        {"commit", finder.commit ? Value(finder.commit->to_string()) : Value()}}));
+  }
+  if (!is_table) return all;
+  return all.size() > 1 ? Value(short_text(all, Vectors::kSize)) : Value();
 }
 
 Status run_blame(Call& call) {
@@ -39,17 +57,19 @@ Status run_blame(Call& call) {
   BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   BRAID_ASSIGN(std::vector<PropertyBlame> all, blame(snapshot, named_row(arguments)));
   QueryResult result;
-  result.columns = {"property", "value",     "commit",       "actor",   "time",
-                    "purpose",  "merged_by", "merge_commit", "complete"};
+  result.columns = {"property", "value",     "commit",       "actor",    "time",
+                    "purpose",  "merged_by", "merge_commit", "complete", "finders"};
   for (PropertyBlame& one : all) {
     const CommitInfo& commit = one.commit;
     if (format_of(arguments) == Format::table)
       one.value = short_text(one.value, shown_vectors(arguments));
-    result.rows.push_back(
-        {std::move(one.property), std::move(one.value), commit.id.to_string(), actor_value(commit),
-         DateTime{commit.committed_ms}, commit.purpose.empty() ? Value() : Value(commit.purpose),
-         one.merge ? actor_value(*one.merge) : Value(),
-         one.merge ? Value(one.merge->id.to_string()) : Value(), one.is_complete});
+    result.rows.push_back({std::move(one.property), std::move(one.value),
+                           commit.id == CommitId{} ? Value() : Value(commit.id.to_string()),
+                           actor_value(commit), DateTime{commit.committed_ms},
+                           commit.purpose.empty() ? Value() : Value(commit.purpose),
+                           one.merge ? actor_value(*one.merge) : Value(),
+                           one.merge ? Value(one.merge->id.to_string()) : Value(), one.is_complete,
+                           finders_value(one.finders, format_of(arguments) == Format::table)});
   }
   return call.reply_rows(result);
 }

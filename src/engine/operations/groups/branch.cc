@@ -17,7 +17,8 @@ constexpr Field kName = argument_field("name", "The branch name");
 constexpr Field kFrom{.name = "from",
                       .placeholder = "REVISION",
                       .help = "The branch, tag or commit to start from",
-                      .default_value = "main"};
+                      .default_value = "main",
+                      .is_revision = true};
 
 Status run_create(Call& call) {
   const Arguments& arguments = call.arguments();

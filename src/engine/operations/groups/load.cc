@@ -5,22 +5,19 @@
 #include <string>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "braid/rdf.h"
 #include "engine/core/vector_warnings.h"
-#include "engine/operations/automatic_load.h"
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/inference.h"
 #include "engine/operations/input_options.h"
+#include "engine/operations/load_decision.h"
 #include "engine/operations/load_report.h"
 #include "engine/operations/refresh.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/vector_fields.h"
 #include "engine/operations/words.h"
-#include "formats/input/omnigraph_id.h"
 
 namespace braid::ops::load_group {
 namespace {
@@ -61,10 +58,7 @@ constexpr Field kMemory{.name = "memory",
                         .check = check_load_memory};
 constexpr Field kDryRun = flag_field("dry_run", "Check the rows and commit nothing");
 constexpr Field kAllowEmpty =
-    flag_field("allow_empty",
-               "With <mode overwrite> or <= refresh>, let a table without rows delete rows"_refs);
-constexpr Field kInfer =
-    flag_field("infer", "Find the types, keys, edges and foreign keys from the content");
+    flag_field("allow_empty", "With <mode overwrite>, let a table without rows delete rows"_refs);
 constexpr Field kBase{
     .name = "base", .placeholder = "IRI", .help = "Resolves the relative IRIs of RDF files"};
 constexpr Field kRdfGraph{
@@ -105,34 +99,11 @@ Status reply_outcome(Call& call, const Receipt& receipt, const Value::Object& pl
   return receipt.commit ? call.reply_committed(object) : call.reply(object);
 }
 
-/// Loads the files again if they turn out to have OmniGraph's ids. Edges can precede the row that
-/// shows this, so the style cannot change during a load.
-Result<Receipt> load_files(Call& call, Graph& graph, std::vector<InputFile> files,
-                           const LoadOptions& options) {
-  Result<Receipt> receipt = load_and_report(call, graph, sources_of(call, files), options);
-  if (receipt || options.skip_bad_rows) return receipt;
-  const std::string* const remedy = receipt.error().detail("remedy");
-  // An earlier run of this operation may have used its key for the second attempt.
-  const bool may_be_replay = receipt.error().code() == ErrorCode::idempotency_conflict;
-  if (!may_be_replay && (remedy == nullptr || *remedy != base::plain(load::kOmniGraphIdRemedy)))
-    return receipt;
-  for (InputFile& file : files) {
-    const bool can_reread = !call.stream_input(file.path).path.empty();
-    if (!can_reread || file.options.values.ids != IdStyle::kDefault) return receipt;
-    file.options.values.ids = IdStyle::kOmniGraph;
-  }
-  Result<Receipt> second = load_and_report(call, graph, sources_of(call, files), options);
-  if (!second) return may_be_replay ? receipt : second;
-  call.note("omnigraph_ids",
-            "the input has OmniGraph's ids, so all of it was read again with <ids omnigraph>"_refs);
-  return second;
-}
-
 Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const LoadOptions& load) {
   const Arguments& arguments = call.arguments();
   std::string unusable = load.mode == LoadMode::kReplace ? "<mode replace>"_refs : "";
   if (load.mode == LoadMode::kRefresh) unusable = "<mode refresh>"_refs;
-  for (const Field& field : fields(input_fields(), kRejects, kFrom, kAllowEmpty)) {
+  for (const Field& field : fields(input_fields(), kRejects, kFrom, kAllowEmpty, kSourceName)) {
     if (arguments.has(field) && field.name != "input_format") unusable = field.reference();
   }
   if (call.host().staging()) unusable = "a transaction";
@@ -162,30 +133,19 @@ Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const Loa
   });
 }
 
-Result<Receipt> load_plainly(Call& call, Graph& graph, const std::vector<InputFile>& files,
-                             LoadOptions load) {
+/// Everything up to the receipt. `plan`: see reply_outcome().
+Result<Receipt> load_step(Call& call, Graph& graph, std::vector<InputFile> files, LoadOptions load,
+                          Value::Object& plan) {
+  if (decide_inference(call, graph, load, files)) {
+    BRAID_ASSIGN(const Inference inference, Inference::for_graph(call, files, graph, load));
+    BRAID_ASSIGN(Receipt receipt, inference.load(call, graph, load));
+    inference.add_plan(call, plan);
+    return receipt;
+  }
   BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths_of(files), load));
-  BRAID_ASSIGN(Receipt receipt, load_files(call, graph, files, load));
+  BRAID_ASSIGN(Receipt receipt, load_and_report(call, graph, sources_of(call, files), load));
   if (rejects != nullptr && !receipt.replayed) rejects->finish(call);
   return receipt;
-}
-
-/// Everything up to the receipt. `plan`: see reply_outcome().
-Result<Receipt> load_step(Call& call, Graph& graph, const std::vector<InputFile>& files,
-                          const LoadOptions& load, Value::Object& plan) {
-  const auto read = [&](Call& inputs, const std::vector<InputFile>& chosen,
-                        bool infers) -> Result<Receipt> {
-    if (!infers) return load_plainly(inputs, graph, chosen, load);
-    BRAID_ASSIGN(const Inference inference, Inference::for_graph(inputs, chosen, graph, load));
-    BRAID_ASSIGN(Receipt receipt, inference.load(inputs, graph, load));
-    inference.add_plan(inputs, plan);
-    return receipt;
-  };
-  const auto has_references = [](const InputFile& file) {
-    return !file.options.references.empty();
-  };
-  const bool infers = call.arguments().has(kInfer) || std::ranges::any_of(files, has_references);
-  return load_automatically(call, graph, files, load, infers, read);
 }
 
 Status run_load(Call& call) {
@@ -200,6 +160,10 @@ Status run_load(Call& call) {
                : "rows of the loaded types that are not in the files will be deleted"));
   }
   if (is_rdf) return load_rdf_files(call, files, load);
+  if (call.arguments().has(kSourceName) && call.host().staging()) {
+    return Error(ErrorCode::unsupported, "a load in a transaction belongs to no source")
+        .with("field", "source");
+  }
   if (load.mode == LoadMode::kRefresh) {
     const auto step = [&](Graph& graph, const std::vector<InputFile>& inputs,
                           const LoadOptions& options) {
@@ -227,12 +191,12 @@ void declare(Operations& table) {
             "braid load shop.braid --data people.csv --type Person --rejects bad.csv",
             "braid load shop.braid --data knows.csv --type Knows --from-column a --to-column b"},
        .fields =
-           fields(kGraph, kData, kInfer, kAuto, input_fields(), kBase, kRdfGraph, kMode,
-                  kAllowEmpty, kGivenVectors, kDryRun, kRejects, kFrom, kMemory, refresh_fields(),
-                  kYes.with_help("Allow <mode overwrite> or <= refresh> to delete rows"_refs),
+           fields(kGraph, kData, kInfer, kNoInfer, input_fields(), kBase, kRdfGraph, kMode,
+                  kAllowEmpty, kGivenVectors, kDryRun, kRejects, kFrom, kMemory, kSourceName,
+                  refresh_fields(), kYes.with_help("Allow <mode overwrite> to delete rows"_refs),
                   kBranchWriteFields, kWriteFields),
-       .access = {{kChange, kRead, kBranchCreate, kSchemaApply},
-                  {"load", "create_branch", "apply_schema", "review"}},
+       .access = {{kChange, kRead, kBranchCreate, kBranchDelete, kSchemaApply},
+                  {"load", "create_branch", "delete_branch", "apply_schema", "review"}},
        .check = check_load,
        .run = run_load,
        .not_in = {.cypher = "it reads files; Cypher has LOAD CSV"}});

@@ -38,12 +38,12 @@ constexpr Field kUndoneActor{.name = "actor",
                              .placeholder = "NAME",
                              .help = "Undo the commits of this actor instead",
                              .needs = "since"};
-constexpr Field kSince{.name = "since",
-                       .placeholder = "REVISION",
-                       .help = "Undo only the commits that <actor> made after this version"_refs,
-                       .needs = kUndoneActor.name,
-                       .excludes = kReverted.name,
-                       .is_revision = true};
+constexpr Field kSince{
+    .name = "since",
+    .placeholder = "REVISION",
+    .help = "With <actor> or <purpose>, undo only the commits after this version"_refs,
+    .excludes = kReverted.name,
+    .is_revision = true};
 constexpr Field kTo{.name = "to",
                     .placeholder = "REVISION",
                     .help = "Return to the rows and schema of this version instead",
@@ -73,6 +73,8 @@ constexpr Field kConflict =
     argument_field("conflict", "The conflict id, from <@branch conflicts>"_refs);
 constexpr Field kOurs = flag_field("ours", "Keep what the target has");
 constexpr Field kTheirs = flag_field("theirs", "Take what the source has");
+constexpr Field kBoth =
+    flag_field("both", "Keep the work of both sides, if the conflict allows it");
 constexpr Field kValue{.name = "value",
                        .type = FieldType::kJson,
                        .placeholder = "JSON",
@@ -83,6 +85,7 @@ MergeOptions merge_options(const Arguments& arguments) {
   if (arguments.has(kInto)) how.branch = arguments.text(kInto);
   how.strategy = enum_named<MergeStrategy>(kStrategyNames, arguments.text(kStrategy));
   how.delete_source = arguments.has(kDeleteBranch);
+  how.keep_both = arguments.has(kKeepBoth);
   if (const auto commit = Ulid::parse(arguments.text(kIfSource))) how.if_source = CommitId{*commit};
   return how;
 }
@@ -95,9 +98,12 @@ std::uint64_t unresolved_count(const MergeResult& result) {
 Value::Object built_on_object(const BuiltOn& work) {
   Value::List commits;
   for (const CommitId& commit : work.commits) commits.emplace_back(commit.to_string());
+  Value::List relied;
+  for (const CommitId& commit : work.relied) relied.emplace_back(commit.to_string());
   return make_fields({{"actors", Value::List(work.actors.begin(), work.actors.end())},
                       {"commits", std::move(commits)},
                       {"commit_count", work.commit_count},
+                      {"relied", std::move(relied)},
                       {"branches", Value::List(work.branches.begin(), work.branches.end())}});
 }
 
@@ -113,6 +119,9 @@ std::string built_on_text(const MergeResult& result) {
   for (std::size_t i = 0; i < std::min(work.commits.size(), kCommitsShown); ++i)
     lines.push_back("    " + work.commits[i].to_string());
   if (work.commit_count > kCommitsShown) lines.emplace_back("    ...");
+  if (!work.relied.empty())
+    lines.emplace_back("  these have read something that the revert changes:");
+  for (const CommitId& commit : work.relied) lines.push_back("    " + commit.to_string());
   if (!work.branches.empty())
     lines.push_back(fmt::format("  open branches: {}", fmt::join(work.branches, ", ")));
   std::string out = lines.empty() ? "" : "built on the undone work:\n";
@@ -120,13 +129,14 @@ std::string built_on_text(const MergeResult& result) {
   return out;
 }
 
+constexpr std::string_view kResolveMerge =
+    "run \"<@branch resolve>\" for each conflict and then repeat the merge, or run "
+    "\"<@branch abort>\""_refs;
+
 Status run_merge(Call& call) {
   constexpr std::string_view kChoose =
       "merge with <strategy ours> or <= theirs>, or with <strategy manual> to decide one by "
       "one"_refs;
-  constexpr std::string_view kResolve =
-      "run \"<@branch resolve>\" for each conflict and then repeat the merge, or run \"<@branch "
-      "abort>\""_refs;
   const Arguments& arguments = call.arguments();
   const std::string source = arguments.text(kSource);
   const MergeOptions how = merge_options(arguments);
@@ -142,7 +152,7 @@ Status run_merge(Call& call) {
     const bool is_pending =
         result.outcome == Outcome::kConflicts &&
         (how.strategy == MergeStrategy::kManual || graph.pending_merge(how.branch).ok());
-    return reply_outcome(call, result, is_pending ? kResolve : kChoose);
+    return reply_outcome(call, result, is_pending ? kResolveMerge : kChoose);
   });
 }
 
@@ -158,6 +168,7 @@ Status run_merge_base(Call& call) {
 
 std::string operation_of(const PendingMerge& pending) {
   if (pending.undo) return "revert";
+  if (pending.is_refresh) return "refresh";
   return pending.is_cherry_pick ? "cherry-pick" : "merge";
 }
 
@@ -167,22 +178,23 @@ Status run_conflicts(Call& call) {
                graph.pending_merge(merge_options(call.arguments()).branch));
   Value::Object head =
       make_fields({{"merging", pending.source}, {"unresolved", unresolved_count(pending.plan)}});
-  if (pending.undo || pending.is_cherry_pick)
-    append_field(head, "operation", operation_of(pending));
+  if (operation_of(pending) != "merge") append_field(head, "operation", operation_of(pending));
   if (pending.undo && !pending.undo->actor.empty())
     append_field(head, "actor", pending.undo->actor);
   return reply_result(call, std::move(head), pending.plan);
 }
 
 base::MarkedText check_resolve(const Arguments& arguments) {
-  const bool given[] = {arguments.has(kOurs), arguments.has(kTheirs), arguments.has(kValue)};
+  const bool given[] = {arguments.has(kOurs), arguments.has(kTheirs), arguments.has(kBoth),
+                        arguments.has(kValue)};
   if (std::ranges::count(given, true) == 1) return {};
-  return "specify one of <ours>, <theirs> and <value JSON>"_refs;
+  return "specify one of <ours>, <theirs>, <both> and <value JSON>"_refs;
 }
 
 Result<ConflictResolution> resolution_of(const Arguments& arguments) {
   using Choice = ConflictResolution::Choice;
   const std::string conflict = arguments.text(kConflict);
+  if (arguments.has(kBoth)) return ConflictResolution{conflict, Choice::kBoth};
   if (!arguments.has(kValue)) {
     return ConflictResolution{conflict, arguments.has(kOurs) ? Choice::kOurs : Choice::kTheirs};
   }
@@ -205,7 +217,7 @@ Status run_resolve(Call& call) {
     const std::uint64_t left = unresolved_count(pending.plan);
     BRAID_TRY(call.reply_committed(
         make_fields({{"resolved", resolution.conflict}, {"unresolved", left}})));
-    if (left == 0 && (pending.undo || pending.is_cherry_pick)) {
+    if (left == 0 && operation_of(pending) != "merge") {
       call.note("next_step", fmt::format("all conflicts are resolved; repeat the {} to commit",
                                          operation_of(pending)));
     } else if (left == 0) {
@@ -235,6 +247,15 @@ Status reply_with_head(Call& call, Value::Object head, const MergeResult& result
   };
   if (std::ranges::any_of(result.conflicts, needs_join))
     remedy = "run \"<@branch join>\" on the source first; a strategy deletes one side's rows"_refs;
+  const auto is_stale = [](const MergeConflict& each) {
+    return each.kind == MergeConflict::Kind::kStale && !each.resolution;
+  };
+  if (std::ranges::any_of(result.conflicts, is_stale) && remedy != kResolveMerge) {
+    remedy =
+        "no strategy decides a stale conflict; do the work again on a new branch, or decide with "
+        "\"<@branch merge <strategy manual>>\", or keep both sides with "
+        "\"<@branch merge <keep_both>>\""_refs;
+  }
   const std::uint64_t count = unresolved_count(result);
   return Error(ErrorCode::merge_conflicts,
                fmt::format("{} unresolved conflict{}; the branch is unchanged", count,
@@ -278,14 +299,22 @@ Status run_cherry_pick(Call& call) {
 }
 
 base::MarkedText check_revert(const Arguments& arguments) {
+  const bool is_by_purpose = !arguments.text(kPurpose).empty() && !arguments.has(kUndoneActor);
   const bool given[] = {arguments.has(kReverted), arguments.has(kSince), arguments.has(kTo)};
-  if (std::ranges::count(given, true) == 1) return {};
-  return "specify one of a commit, <actor NAME> with <since REVISION>, and <to REVISION>"_refs;
+  const auto count = std::ranges::count(given, true);
+  if (count == 0
+          ? is_by_purpose
+          : count == 1 && (!arguments.has(kSince) || arguments.has(kUndoneActor) || is_by_purpose))
+    return {};
+  return "specify one of a commit, <actor NAME> with <since REVISION>, <purpose TEXT>, and "
+         "<to REVISION>"_refs;
 }
 
 Undo undo_of(const Arguments& arguments) {
   if (arguments.has(kTo)) return {arguments.text(kTo), Undo::Kind::kVersion};
-  if (!arguments.has(kSince)) return {arguments.text(kReverted)};
+  if (arguments.has(kReverted)) return {arguments.text(kReverted)};
+  if (!arguments.has(kUndoneActor))
+    return {arguments.text(kSince), Undo::Kind::kPurpose, {}, arguments.text(kPurpose)};
   return {arguments.text(kSince), Undo::Kind::kActor, arguments.text(kUndoneActor)};
 }
 
@@ -331,11 +360,10 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result,
                      {"conflicts", conflicts_value(result.conflicts, call.keeps_types())}}));
     append_combined(object, result, call.keeps_types());
     if (result.undo) {
-      append_fields(object, make_fields({{"complete", result.undo->is_complete},
+      append_fields(object, make_fields({{"complete", true},
                                          {"built_on", built_on_object(result.undo->built_on)}}));
     }
   } else {
-    if (result.undo && !result.undo->is_complete) append_field(object, "complete", false);
     if (result.source_deleted) append_field(object, "source_deleted", true);
     if (!result.changes.empty()) append_field(object, "changes", changes_text(result.changes));
   }
@@ -350,22 +378,26 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result,
 
 Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy) {
   Value::Object head = make_fields({{"outcome", engine::merge_outcome_name(result.outcome)}});
-  if (call.arguments().has(kDryRun)) append_field(head, "dry_run", true);
+  const Arguments& arguments = call.arguments();
+  if (arguments.has(kDryRun)) append_field(head, "dry_run", true);
+  if (wants_json(arguments) && arguments.operation().find(kInto.name) != nullptr)
+    append_field(head, "branch", merge_options(arguments).branch);
   return reply_with_head(call, std::move(head), result, remedy);
 }
 
 void declare(Operations& table) {
   using enum Action;
-  table.push_back({.name = "branch merge",
-                   .summary = "Merge a branch into another",
-                   .examples = {"braid branch merge shop.braid trial --dry-run",
-                                "braid branch merge shop.braid trial --into main --delete-branch"},
-                   .fields = fields(kGraph, kSource, kTarget, kStrategy, kDryRun, kDeleteBranch,
-                                    kIfSource, kIfCommit, kIfVersion, kFence, kWriteFields),
-                   .access = {{kBranchMerge, kRead, kSchemaApply, kBranchDelete},
-                              {"merge", "delete_branch", "apply_schema"}},
-                   .run = run_merge,
-                   .has_property_values = true});
+  table.push_back(
+      {.name = "branch merge",
+       .summary = "Merge a branch into another",
+       .examples = {"braid branch merge shop.braid trial --dry-run",
+                    "braid branch merge shop.braid trial --into main --delete-branch"},
+       .fields = fields(kGraph, kSource, kTarget, kStrategy, kKeepBoth, kDryRun, kDeleteBranch,
+                        kIfSource, kIfCommit, kIfVersion, kFence, kWriteFields),
+       .access = {{kBranchMerge, kRead, kSchemaApply, kBranchDelete},
+                  {"merge", "delete_branch", "apply_schema"}},
+       .run = run_merge,
+       .has_property_values = true});
   table.push_back({.name = "branch merge-base",
                    .summary = "Print the newest common ancestor of a revision and a branch",
                    .examples = {"braid branch merge-base shop.braid trial"},
@@ -383,8 +415,8 @@ void declare(Operations& table) {
                    .summary = "Resolve one conflict of a pending manual merge",
                    .examples = {"braid branch resolve shop.braid 3fa85f64d717 --theirs",
                                 "braid branch resolve shop.braid 3fa85f64d717 --value 42"},
-                   .fields = fields(kGraph, kConflict, kOurs, kTheirs, kValue, kTarget, kFence,
-                                    kActor, kPurpose, kLockFields),
+                   .fields = fields(kGraph, kConflict, kOurs, kTheirs, kBoth, kValue, kTarget,
+                                    kFence, kActor, kPurpose, kLockFields),
                    .access = {{kBranchMerge, kRead, kChange}, {"resolve_conflicts"}},
                    .check = check_resolve,
                    .run = run_resolve,
@@ -397,9 +429,10 @@ void declare(Operations& table) {
                    .run = run_abort});
   table.push_back(
       {.name = "revert",
-       .summary = "Undo a commit, a merge or an actor's work, or return to a version",
+       .summary = "Undo a commit, a merge or selected work, or return to a version",
        .examples = {"braid revert shop.braid HEAD",
                     "braid revert shop.braid --actor ann --since main~5 --dry-run",
+                    "braid revert shop.braid --purpose prices.pdf",
                     "braid revert shop.braid --to v1 --request"},
        .fields = fields(kGraph, kReverted, kUndoneActor, kSince, kTo, kReplayStrategy, kDryRun,
                         kAsRequest, kBranchWriteFields, kWriteFields),

@@ -11,6 +11,8 @@
 
 namespace braid::ops::merge_group {
 
+inline constexpr Field kKeepBoth =
+    flag_field("keep_both", "Keep both sides in every stale conflict");
 inline constexpr Field kInto{.name = "into",
                              .placeholder = "BRANCH",
                              .help = "The target branch of the merge",

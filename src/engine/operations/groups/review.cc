@@ -200,8 +200,9 @@ Status run_merge(Call& call) {
 
 Status run_update(Call& call) {
   const Arguments& given = call.arguments();
-  const MergeOptions how{write_options_of(given),
-                         enum_named<MergeStrategy>(kStrategyNames, given.text(kAutomaticStrategy))};
+  MergeOptions how{write_options_of(given),
+                   enum_named<MergeStrategy>(kStrategyNames, given.text(kAutomaticStrategy))};
+  how.keep_both = given.has(merge_group::kKeepBoth);
   std::optional<CommitId> head;
   if (given.has(kHead)) head = commit_of(call, kHead);
   return call.write_graph([&](Graph& graph) -> Status {
@@ -268,7 +269,8 @@ void declare_source_writes(Operations& table) {
       {.name = "request update",
        .summary = "Merge the target into the source; only a conflict ends the approvals",
        .examples = {"braid request update shop.braid 1"},
-       .fields = fields(kGraph, kRequest, kHead, kAutomaticStrategy, kFence, kWriteFields),
+       .fields = fields(kGraph, kRequest, kHead, kAutomaticStrategy, merge_group::kKeepBoth, kFence,
+                        kWriteFields),
        .access = {{kChange, kRead, kSchemaApply}, {"merge", "apply_schema"}},
        .run = run_update,
        .has_property_values = true});

@@ -14,8 +14,6 @@
 namespace braid::ops::verify_group {
 namespace {
 
-constexpr Field kDeep = flag_field("deep", "No effect: verify always reads the whole graph");
-
 /// If the graph is too damaged to open, checks its files directly.
 Result<VerifyReport> verify_graph(const Call& call) {
   const Result<Graph> graph = call.open_unrecovered();
@@ -57,7 +55,7 @@ void declare(Operations& table) {
   table.push_back({.name = "verify",
                    .summary = "Check the integrity of all stored data",
                    .examples = {"braid verify shop.braid"},
-                   .fields = fields(kGraph, kDeep),
+                   .fields = fields(kGraph),
                    .access = {{kAdmin, kRead}},
                    .run = run_verify,
                    .not_in = kForOperators,

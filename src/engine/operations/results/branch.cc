@@ -36,15 +36,17 @@ constexpr Member kBuiltOn[] = {
     {"actors", kTexts, "These actors made the later commits."},
     {"commits", kTexts, "These are the ids of the newest 100 of those commits."},
     {"commit_count", kInteger, "This many later commits build on the undone work."},
+    {"relied", kTexts, "These of the commits read something that the revert changes."},
     {"branches", kTexts, "These other branches still contain an undone commit."}};
 
 constexpr Member kUndone[] = {
     {"complete", maybe(kFlag),
-     "If false, the revert could only invert the commit, which also removes what other work "
-     "repeated."},
+     "It is true for every revert, because one that cannot be exact fails."},
     {"built_on", maybe(kObject), "This describes the work that builds on what a revert undoes.",
      kBuiltOn}};
 
+constexpr Member kBranchMerged[] = {{"branch", kText, "This branch is the target of the merge."},
+                                    with(kMergeResult)};
 constexpr Member kReverted[] = {with(kMergeResult), with(kOpenedRequest), with(kUndone)};
 
 constexpr Member kUnresolved{"unresolved", kInteger, "This many conflicts have no resolution yet."};
@@ -53,7 +55,7 @@ constexpr Member kPending[] = {
     {"merging", kText, "The pending merge has this source."},
     kUnresolved,
     {"operation", maybe(kText),
-     "The operation is revert or cherry-pick; the member is absent for a merge."},
+     "The operation is revert, cherry-pick or refresh; the member is absent for a merge."},
     {"actor", maybe(kText), "A pending revert undoes the commits of this actor."},
     with(kMergedCommits),
     with(kMergeReport),
@@ -216,7 +218,7 @@ constexpr Declaration kDeclared[] = {
     {"tag create", kOne, "Returns the new tag, with the receipt of the write.", kTagCreated},
     {"tag list", kRows, "Returns one row for each tag.", kTagRow},
     {"tag delete", kOne, "Returns the tag as it was, with the receipt of the write.", kNameDeleted},
-    {"branch merge", kOne, kMergeHelp, kMergeResult},
+    {"branch merge", kOne, kMergeHelp, kBranchMerged},
     {"branch merge-base", kOne,
      "Returns an object with the merge base and the two commits that were compared.", kMergeBase},
     {"branch conflicts", kOne, "Returns the report of the pending merge, with its conflicts.",

@@ -47,10 +47,18 @@ constexpr Member kAuditHead[] = {
     {"position", kInteger, "The hash covers the log up to this position."},
     {"head", kText, "This is the hash, in hexadecimal."}};
 
+constexpr Member kFinder[] = {
+    {"actor", nullable(kText),
+     "This actor made the write; it is null if the name is unknown or erased."},
+    {"purpose", nullable(kText), "The actor gave this reason for the write, if any."},
+    {"commit", nullable(kText), "The write made this commit; it is null if it changed nothing."}};
+
 constexpr Member kBlamed[] = {
     {"property", kText, "The row describes this property, or @from, @to, @type or @label."},
     {"value", maybe(kAny), "The property has this value."},
-    {"commit", kText, "This commit set the value, on whichever branch it was made."},
+    {"commit", nullable(kText),
+     "This commit set the value, or first found it if the setter is reverted. It is null if that "
+     "write changed nothing."},
     {"actor", nullable(kText),
      "This actor made the commit; it is null if the name is unknown or erased."},
     {"time", kTime, "The commit was made at this time."},
@@ -59,7 +67,10 @@ constexpr Member kBlamed[] = {
      "If a merge brought the value into the branch, this actor made the merge."},
     {"merge_commit", nullable(kText), "That merge has this commit id."},
     {"complete", kFlag,
-     "If false, earlier history has expired, so an older commit may have set the value."}};
+     "If false, earlier history has expired, so an older commit may have set the value."},
+    {"finders", kObjects,
+     "These writes set or found the value, one for each actor and purpose that is not reverted.",
+     kFinder}};
 
 constexpr Member kDiffed[] = {
     {"from", nullable(kText),

@@ -261,8 +261,8 @@ constexpr Declaration kDeclared[] = {
     {"fence log", kRows, "Returns one row for each fence that was cleared.", kFenceLogRow},
     {"access", kOne, "Returns an object with the allowed actions.", kAllowed},
     {"recovery list", kRows, "Returns one row for each interrupted bulk write.", kRecovery},
-    {"requests list", kRows, "Returns one row for each running request.", kRunning},
-    {"requests cancel", kOne, "Returns an object that names the request.", kCancelled},
+    {"activity list", kRows, "Returns one row for each running request.", kRunning},
+    {"activity cancel", kOne, "Returns an object that names the request.", kCancelled},
     {"doctor", kOne,
      "Returns an object with the sizes and limits. A size is null if shared storage does not "
      "report it.",

@@ -124,7 +124,8 @@ inline constexpr Member kCommitInfo[] = {
     {"content_hash", nullable(kText),
      "The rows of the branch have this hash after the commit, if one is recorded."},
     {"record_hash", kText, "This hash links the commit into the audit chain."},
-    kTypeChanges};
+    kTypeChanges,
+    {"sources", kTexts, "A load has read the sources with these names or locations."}};
 
 inline constexpr Member kEndsAndLabels[] = {
     {"from", maybe(kText), "The edge starts at the node with this id."},
@@ -172,7 +173,8 @@ inline constexpr Member kConflict[] = {
     {"conflict", kText, "This id names the conflict when it is resolved."},
     {"kind", kText,
      "The kind is divergent_insert, divergent_update, delete_vs_update, orphan_edge, "
-     "unique_violation, cardinality_violation, value_constraint_violation or schema_conflict."},
+     "unique_violation, cardinality_violation, value_constraint_violation, schema_conflict or "
+     "stale."},
     kNodeType,
     kEdgeType,
     {"id", nullable(kText), "The row has this id; it is null for a schema conflict."},
@@ -183,11 +185,16 @@ inline constexpr Member kConflict[] = {
     {"theirs", maybe(kAny), "The source has this value, row or declaration."},
     {"message", kText, "This text explains the conflict, and may be empty."},
     {"resolution", kAny,
-     "The resolution is \"ours\", \"theirs\", an object with the chosen value, or null if there is "
+     "The resolution is \"ours\", \"theirs\", \"both\", an object with the chosen value, or null "
+     "if there is "
      "none yet."},
     {"subject", maybe(kText), "This text describes the rows by their values."},
     {"ours_deletes", maybe(kText), "Choosing ours deletes the rows that this text describes."},
     {"theirs_deletes", maybe(kText), "Choosing theirs deletes the rows that this text describes."},
+    {"can_keep_both", maybe(kFlag),
+     "The member is present and true if the resolution \"both\" applies."},
+    {"ours_takes_back", maybe(kTexts), "Choosing ours takes back these changes of theirs."},
+    {"theirs_takes_back", maybe(kTexts), "Choosing theirs takes back these changes of ours."},
     {"suggested_rule", maybe(kText),
      "This statement declares a merge rule that seems to fit the property."},
     {"can_join", maybe(kFlag),
@@ -204,8 +211,7 @@ inline constexpr Member kCombinedProperty[] = {
     kNodeType,
     kEdgeType,
     {"property", kText, "Both sides changed this property."},
-    {"rule", nullable(kText),
-     "The merge rule is greatest, least, union or sum; it is null for equal updates."},
+    {"rule", kText, "The merge rule is greatest, least, union or sum."},
     {"rows", kInteger, "Both sides changed it in this many rows."},
     {"examples", kObjects, "These are the first five of those rows.", kCombinedExample}};
 
@@ -225,8 +231,6 @@ inline constexpr Member kMergeReport[] = {
     {"conflicts", kObjects, "These are the conflicts, both resolved and unresolved.", kConflict},
     {"combined", maybe(kObjects), "Merge rules combined the values of these properties.",
      kCombinedProperty},
-    {"equal_updates", maybe(kObjects),
-     "Both sides set these properties to the same number, which counts once.", kCombinedProperty},
     {"duplicates", maybe(kObject),
      "In a preview, these new rows of both sides seem to be the same entities.", kRowPairs},
     {"unlisted_conflicts", maybe(kInteger),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The results of load, query, mutate, search, count, embed, export, schema, lint and transaction.
+// The results of load, source, query, mutate, search, count, embed, export, schema, lint and
+// transaction.
 #include "engine/operations/results/shapes.h"
 
 namespace braid::ops::returns {
@@ -16,8 +17,16 @@ constexpr Member kRefreshed[] = {
     {"outcome", kText,
      "The outcome of a refresh is already_up_to_date, fast_forward, merged or conflicts."},
     with(kOpenedRequest),
+    {"changed_rows", maybe(kObjects),
+     "A dry run lists the first 100 rows that the sources have changed.", kRowDiff},
     {"source_deleted", kFlag, "A refresh reports this as a merge does, and it is always false."},
     with(kMergeReport)};
+
+constexpr Member kInitialised[] = {
+    {"graph", kText, "The new graph has this location."},
+    maybe_with(kReceipt),
+    {"schema", maybe(kText), "This schema was inferred from the files."},
+    {"plan", maybe(kObjects), "The load of the files took these steps.", kPlanStep}};
 
 constexpr Member kLoaded[] = {
     maybe_with(kReceipt),
@@ -26,6 +35,24 @@ constexpr Member kLoaded[] = {
     {"rejected_rows", maybe(kObjects),
      "Over HTTP, these bad rows were skipped if rejects were requested.", kRejectedRow},
     maybe_with(kRefreshed)};
+
+constexpr Member kSourceRow[] = {
+    {"name", kText, "The source has this name."},
+    {"files", nullable(kText), "It has these locations; a frame has none."},
+    {"type", nullable(kText), "Its rows have these types or labels."},
+    {"key", nullable(kText), "These columns identify its rows, if it has one type."},
+    {"rows", kInteger, "Its last version has this many rows."},
+    {"options", nullable(kText), "Each refresh of it applies these options."}};
+
+constexpr Member kStoredOption[] = {
+    {"name", kText, "This is a field of the operation load."},
+    {"value", kText, "It has this value; a flag has an empty one."}};
+constexpr Member kStoredInput[] = {
+    {"path", kText, "The client reads this file, directory or pattern."},
+    {"options", kObjects, "It is read with these options.", kStoredOption}};
+constexpr Member kStoredInputs[] = {
+    {"inputs", kObjects, "A refresh of the sources loads these inputs.", kStoredInput},
+    {"note", maybe(kText), "This message names the sources that have no location."}};
 
 constexpr Member kMutated[] = {maybe_with(kReceipt), with(kReturnedRows), kOmitted};
 
@@ -113,10 +140,19 @@ constexpr Member kSettled[] = {
     {"applied", nullable(kFlag), "If true, this graph keeps the transaction's changes."}};
 
 constexpr Declaration kDeclared[] = {
+    {"init", kOne,
+     "Returns an object with graph, commit and version. After inference, it has the whole receipt "
+     "of "
+     "the load, the schema and the plan.",
+     kInitialised},
     {"load", kOne,
      "Returns the receipt of the commit. A refresh adds the report of a merge, and has no receipt "
      "if it ends in conflicts.",
      kLoaded},
+    {"source list", kRows, "Returns one row for each source.", kSourceRow},
+    {"source set", kOne, "Returns the receipt of the commit.", kReceipt},
+    {"source drop", kOne, "Returns the receipt of the commit.", kReceipt},
+    {"source inputs", kOne, "Returns the inputs of the sources.", kStoredInputs},
     {"query", kRows,
      "Returns the rows of each statement, with the columns that the statement names."},
     {"mutate", kOne,

@@ -72,24 +72,12 @@ void append_readable(std::string& out, const Value& value) {
 }
 
 void append_readable(std::string& out, const Value& value, Vectors shown) {
-  const auto* list = value.as<Value::List>();
-  const auto* object = value.as<Value::Object>();
-  if ((list == nullptr && object == nullptr) || vector_size(value) != 0)
+  if ((!value.is<Value::List>() && !value.is<Value::Object>()) || vector_size(value) != 0)
     return append_shown_json(out, value, shown);
   if (const auto node = as_node(value)) return append_element(out, *node, shown);
   if (const auto edge = as_edge(value)) return append_element(out, *edge, shown);
   if (const auto path = as_path(value)) return append_element(out, *path, shown);
-  const Value::List& members = list != nullptr ? *list : object->values;
-  out += list != nullptr ? '[' : '{';
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    if (i > 0) out += ',';
-    if (object != nullptr) {
-      columnar::append_json_string(out, object->names[i]);
-      out += ':';
-    }
-    append_readable(out, members[i], shown);
-  }
-  out += list != nullptr ? ']' : '}';
+  append_parts(out, value, shown, append_readable);
 }
 
 }  // namespace braid::ops

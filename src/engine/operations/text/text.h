@@ -12,14 +12,15 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/utf8.h"
+
 namespace braid::ops {
 
 /// `text` with control characters, line separators, direction marks and malformed bytes written as
 /// \n, \t, \u001b, \xff, …
 std::string printable(std::string_view text);
 
-/// `text` with malformed bytes replaced by U+FFFD: what JSON may carry.
-std::string well_formed(std::string_view text);
+using base::well_formed;
 
 /// Columns that a printable text takes: two for wide East Asian characters and emoji, none for
 /// combining marks (https://www.unicode.org/reports/tr11/).

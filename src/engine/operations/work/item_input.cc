@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/utf8.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 
@@ -101,7 +102,7 @@ Status set_item_field(work::NewItem& item, std::string_view name, const Value& v
 
 Status read_items(std::string_view text, const work::NewItem& defaults, const json::Hold& hold,
                   const std::function<Status(work::NewItem&)>& visit) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  text = base::without_mark(text);
   for (std::uint64_t number = 1; !text.empty(); ++number) {
     const std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));

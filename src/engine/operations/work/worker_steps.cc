@@ -78,10 +78,14 @@ Result<Receipt> WorkerSteps::commit_end(Graph& graph, Attempt& attempt) const {
   if (options_.uses_branches && attempt.finish.outcome == work::Finish::Outcome::kSucceeded) {
     MergeOptions merge{options_.write};
     merge.delete_source = true;
+    merge.is_repeatable = true;
     Result<Receipt> merged = queues.finish_with_merge(ticket, attempt.branch, {}, merge);
     if (!merged && needs_request(graph, merge.branch, merged.error()))
       merged = work::finish_with_request(graph, options_.tenant, ticket, options_.write);
     if (merged) return merged;
+    // The work was right when it began, so it does not use up an attempt.
+    const std::string* const reason = merged.error().detail("reason");
+    if (reason != nullptr && *reason == "touched") return queues.defer(ticket, 0, *reason, write_);
     fail_attempt(attempt, name_of(merged.error().code()));
     // This fails too if the cause was a lost lease.
     BRAID_ASSIGN(Receipt retried, queues.finish(ticket, attempt.finish, write_));

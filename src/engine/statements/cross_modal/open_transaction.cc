@@ -21,8 +21,8 @@
 #include "txn/domain/series/series_cursor.h"
 #include "txn/history/history.h"
 #include "txn/history/series_owner.h"
+#include "txn/load/load_operation.h"
 #include "txn/write/embedded_write.h"
-#include "txn/write/load_operation.h"
 #include "txn/write/operation_rows.h"
 
 namespace braid::engine {
@@ -136,6 +136,7 @@ Result<Receipt> OpenTransaction::load(std::vector<LoadSource> sources, LoadOptio
     if (given.dry_run) {
       built.changes = {};
       built.notes = {};
+      built.uses = {};
     }
     return built;
   };
@@ -147,7 +148,6 @@ Result<Receipt> OpenTransaction::load(std::vector<LoadSource> sources, LoadOptio
   }
   if (!is_replay_) BRAID_TRY(stage_rows(build));
   if (!given.dry_run) {
-    if (is_planned) add_to_digest("plan", {});
     add_rows_to_digest(unparsed.value_or(request));
     ++counts_.statements;
   }

@@ -203,7 +203,8 @@ std::uint64_t StagingArea::bytes() const {
   std::uint64_t entries = 0;
   for (const auto& [name, read] : domain_reads_->domains)
     entries += read.keys.size() + (2 * read.ranges.size());
-  return bytes_ + fork_.bytes() + (entries * kStagedItemBytes);
+  return bytes_ + fork_.bytes() + (entries * kStagedItemBytes) + first_reads_.bytes() +
+         uses_.bytes() + last_reads_.bytes();
 }
 
 void StagingArea::record_all_tables() {
@@ -232,7 +233,8 @@ Status StagingArea::peek(const commit::BuildFunction& build) const {
 }
 
 Status StagingArea::record_reads(const commit::BuildFunction& build) {
-  BRAID_TRY(build_on(snapshot_.image().whole(), build));
+  BRAID_ASSIGN(const table::BuiltChanges built, build_on(snapshot_.image().whole(), build));
+  first_reads_.append(built.notes.returned);
   return Unit{};
 }
 
@@ -267,14 +269,19 @@ bool StagingArea::add_written(TableId table, const std::string& id) {
   return is_first;
 }
 
-void StagingArea::add_note(table::NotedRow row, const table::RowNote& note) {
+void StagingArea::add_recreated(table::NotedRow row) {
   // A row that is created again with the same values is in no change set.
-  if (note.is_recreated) add_written(row.table, row.id);
-  const auto [entry, is_new] = notes_.try_emplace(std::move(row));
-  const std::size_t known = entry->second.assigned.size();
-  entry->second.add(note);
-  bytes_ += entry->second.assigned.size() - known;
-  if (is_new) bytes_ += kStagedItemBytes + entry->first.id.size();
+  add_written(row.table, row.id);
+  const auto [entry, is_new] = recreated_.insert(std::move(row));
+  if (is_new) bytes_ += kStagedItemBytes + entry->id.size();
+}
+
+void StagingArea::add_uses(const table::BuiltChanges& built) {
+  if (!built.changes.empty() || !built.uses.empty()) {
+    uses_.append(std::exchange(last_reads_, {}));
+    uses_.append(built.uses);
+  }
+  last_reads_.append(built.notes.returned);
 }
 
 Status StagingArea::stage_rows(const commit::BuildFunction& build) {
@@ -291,12 +298,10 @@ Result<table::BuiltChanges> StagingArea::build_rows(const commit::BuildFunction&
 Status StagingArea::stage_built(table::BuiltChanges built) {
   const schema::Schema& schema = snapshot_.image().schema();
   const table::ChangeSet& changes = built.changes;
-  const bool has_branches = snapshot_.root().branches.visible_count() > 1;
-  for (auto& [row, note] : built.notes.rows) {
-    if (!has_branches && !table::type_of(schema, row.table)->has_greatest_rule)
-      note.assigned.clear();
-    if (note.is_recreated || !note.assigned.empty()) add_note(std::move(row), note);
+  for (auto& [row, is_recreated] : built.notes.rows) {
+    if (is_recreated) add_recreated(std::move(row));
   }
+  add_uses(built);
   merged_patterns_.insert(merged_patterns_.end(), built.merged_patterns.begin(),
                           built.merged_patterns.end());
   bytes_ += built.merged_patterns.size() * sizeof(table::Term);
@@ -317,7 +322,7 @@ Status StagingArea::stage_built(table::BuiltChanges built) {
       const std::string& id = change.row.id;
       // If an earlier statement wrote the id of a new row, it deleted that row.
       if (!add_written(changed.table, id) && change.kind == table::ChangeKind::insert)
-        add_note({changed.table, id}, {.is_recreated = true});
+        add_recreated({changed.table, id});
     }
   }
   return Unit{};
@@ -370,6 +375,8 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
   const std::uint64_t salt = table::content_hash_salt(store_.graph);
   table::RowHash hash(salt);
   table::RowMarker marker(snapshot_.image(), salt);
+  marker.uses().append(first_reads_);
+  marker.uses().append(uses_);
   for (const auto& [table_id, ids] : written_) {
     const schema::RecordType& type = *table::type_of(staged.schema(), table_id);
     const bool is_edge = staged.schema().edge_type(table_id) != nullptr;
@@ -380,9 +387,11 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
       if (before && after) {
         const bool has_moved = table::note_move(table_id, before->row, after->row, out.moved);
         const bool is_changed = has_moved || !table::same_values(before->row, after->row);
-        if (const auto note = notes_.empty() ? notes_.end() : notes_.find({table_id, id});
-            note != notes_.end())
-          marker.add_row(type, note->second, after->row, is_changed);
+        if (!recreated_.empty() && recreated_.contains({table_id, id})) {
+          table::RowNote note{.is_recreated = true};
+          note.add_changes(type, before->row, after->row);
+          marker.add_row(type, std::move(note), after->row, before->stamp);
+        }
         if (!is_changed) continue;
         hash.replace(type, is_edge, &before->row, &after->row);
         rows.push_back({table::ChangeKind::update, before->stamp, std::move(after->row)});
@@ -403,7 +412,7 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
     if (!rows.empty()) out.changes.tables.push_back({table_id, std::move(rows)});
   }
   for (const table::Absorption& each : absorptions_) marker.add_absorption(each);
-  BRAID_TRY(std::move(marker).finish(out.marks, out.notes));
+  BRAID_TRY(std::move(marker).finish(out));
   BRAID_TRY(table::mark_newly_ruled(snapshot_.image(), salt, out.changes, out.marks));
   out.changes.hash_parts = hash.parts();
   out.merged_patterns = merged_patterns_;

@@ -122,7 +122,8 @@ class StagingArea {
   Status check_endpoints(const table::ChangeSet& changes) const;
   /// Returns whether the row is written for the first time.
   bool add_written(TableId table, const std::string& id);
-  void add_note(table::NotedRow row, const table::RowNote& note);
+  void add_recreated(table::NotedRow row);
+  void add_uses(const table::BuiltChanges& built);
 
   const SnapshotCore& snapshot_;
   const history::Store& store_;
@@ -130,7 +131,12 @@ class StagingArea {
   PrivateFork fork_;
   std::map<TableId, std::set<std::string>> written_;
   /// What the statements did to rows besides leaving their values. It becomes the commit's marks.
-  std::map<table::NotedRow, table::RowNote> notes_;
+  std::set<table::NotedRow> recreated_;
+  /// The footprint: of the queries before the first write, of the statements up to the last one,
+  /// and of the results since then, on which no write can rely.
+  table::FootprintBuilder first_reads_;
+  table::FootprintBuilder uses_;
+  table::FootprintBuilder last_reads_;
   std::vector<table::Absorption> absorptions_;
   std::vector<table::Term> merged_patterns_;
   table::VectorGaps vector_gaps_;

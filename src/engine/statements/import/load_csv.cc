@@ -11,6 +11,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/quoting.h"
+#include "base/util/utf8.h"
 #include "base/util/warnings.h"
 #include "formats/input/decompress.h"
 #include "formats/input/tabular/csv/plain_rows.h"
@@ -136,7 +137,7 @@ class CsvCursor final : public runtime::ProcedureCursor {
   /// A value of a single column may equal its name.
   bool skips_repeated_header() {
     std::string_view text = rows_->row().text;
-    if (text.starts_with(tabular::kUtf8Bom)) text.remove_prefix(tabular::kUtf8Bom.size());
+    text = base::without_mark(text);
     if (named_width_ < 2 || text != header_) return false;
     warn("repeated_header", "skipped a row that repeats the header");
     return true;

@@ -113,6 +113,8 @@ Result<multi_graph::Images> Draft::finish() {
   if (built.changes.empty()) return images;
   const table::Image& image = snapshot_->image().whole();
   table::forget_kept_keys(built.changes);  // the rows are reversed below
+  table::finish_footprint(built, image, commit::principal_of(core().graph(), options_.actor),
+                          options_.purpose);
   images.marks = std::move(built.marks);
   images.counts = built.counts;
   images.after = table::encode(built.changes, image.schema()).bytes;

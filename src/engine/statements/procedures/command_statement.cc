@@ -2,7 +2,6 @@
 #include "engine/statements/procedures/command_statement.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "engine/core/graph_core.h"
 #include "engine/statements/procedures/command_run.h"

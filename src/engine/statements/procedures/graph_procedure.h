@@ -20,7 +20,6 @@ Status emit_values(apoc::Routine& call, const runtime::Rows& rows);
 /// Replaces HEAD by the statement's branch, which is also the default of an optional argument.
 Result<std::string> revision_argument(const datum::Datum& given, std::string_view name,
                                       const StatementOrigin& origin, bool is_optional = false);
-Result<CommitId> commit_id_argument(const datum::Datum& given, std::string_view name);
 /// The graph of the statement as a Bolt client names it, with its branch unless that is `main`.
 std::string database_name(const StatementOrigin& origin);
 /// Whether this is that name, or an alias of it.
@@ -60,7 +59,6 @@ void extend_procedures(const ProcedureFamily& (*family)()) noexcept;
 apoc::Procedures branch_readers();
 apoc::Procedures history_readers();
 apoc::Procedures server_readers();
-std::vector<CommandProcedure> branch_commands();
 std::vector<CommandProcedure> periodic_commands();
 std::vector<CommandProcedure> schema_commands();
 

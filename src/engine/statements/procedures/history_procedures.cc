@@ -138,7 +138,7 @@ void append_commit(Values& row, const CommitInfo* commit) {
     row.resize(row.size() + 4);
     return;
   }
-  row.emplace_back(commit->id.to_string());
+  row.push_back(commit->id == CommitId{} ? Value() : Value(commit->id.to_string()));
   row.push_back(commit->actor ? Value(*commit->actor) : Value());
   row.emplace_back(DateTime{commit->committed_ms});
   row.push_back(text_cell(commit->purpose));
@@ -299,6 +299,13 @@ Status yield_blame(apoc::Routine& call, const ReaderPointer& reader) {
     row.push_back(merge != nullptr && merge->actor ? Value(*merge->actor) : Value());
     row.push_back(merge != nullptr ? Value(merge->id.to_string()) : Value());
     row.emplace_back(one.is_complete);
+    Value::List finders;
+    for (const history::TracedCommit& finder : one.finders) {
+      Values own;
+      append_commit(own, finder.get());
+      finders.emplace_back(Value::Object{{"actor", "commit", "purpose"}, {own[1], own[0], own[3]}});
+    }
+    row.emplace_back(std::move(finders));
     BRAID_TRY(emit_row(call, row));
   }
   return Unit{};
@@ -335,9 +342,11 @@ apoc::Procedures all() {
   const Columns changes =
       around_commit({{"kind", kString}, {"property", kString}, {"before"}, {"after"}},
                     {{"complete", Type::boolean}});
-  const Columns blamed = around_commit(
-      {{"property", kString}, {"value"}},
-      {{"merged_by", kString}, {"merge_commit", kString}, {"complete", Type::boolean}});
+  const Columns blamed =
+      around_commit({{"property", kString}, {"value"}}, {{"merged_by", kString},
+                                                         {"merge_commit", kString},
+                                                         {"complete", Type::boolean},
+                                                         {"finders", Type::list}});
   return {
       with_reader({"history.log", {{"revision", kString}, {"options", Type::map}}, 0, log},
                   yield_log),

@@ -243,9 +243,9 @@ Result<Receipt> update_sparql(Graph& graph, std::string_view text, const SparqlD
   const engine::Permit permit(graph);
   return permit.run({engine::need::change(options.branch, "mutate")}, [&](engine::GraphCore& core) {
     const auto callers = permit.options(options);
-    return engine::write_identified({text, {}, Language::kSparql}, [&](const auto& query) {
-      return core.write(engine::sparql_write_request(core, query, {}, dataset, *callers), *callers);
-    });
+    std::string storage;
+    const engine::QueryText query = engine::identified({text, {}, Language::kSparql}, storage);
+    return core.write(engine::sparql_write_request(core, query, {}, dataset, *callers), *callers);
   });
 }
 

@@ -3,6 +3,7 @@
 #include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "engine/statements/sql/changes.h"
+#include "engine/statements/sql/recorded_uses.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/endpoint_ids.h"
 #include "storage/table/schemaless_row.h"
@@ -106,6 +107,8 @@ Status insert_graph_row(const StatementRun& run, const Table& target,
     builder.read_key(type, id);
     BRAID_ASSIGN(const auto stored, run.sources().image.row(type, id));
     if (!stored) return insert_new_row(builder, target, std::move(row));
+    if (!on_conflict.empty())
+      builder.uses().add(type, id, {table::RowUse::kAsserted}, stored->stamp);
     if (on_conflict == "replace") return replace_row(builder, stored->row, columns, std::move(row));
   }
   if (!on_conflict.empty()) return Unit{};
@@ -131,6 +134,8 @@ Status change_graph_table(StatementRun& run, const FreshId& fresh_id) {
   }
   BRAID_ASSIGN(std::vector<Row> rows, run.all_rows());
   table::MutationBuilder& builder = *run.sources().reads;
+  run.record_scans(builder.uses());
+  const table::RowUse use = use_of_update(*target, run.header());
   std::set<std::string> ids;  // a join may find a row several times
   for (std::size_t i = 0; i < rows.size(); ++i) {
     BRAID_TRY(run.poll());
@@ -142,6 +147,7 @@ Status change_graph_table(StatementRun& run, const FreshId& fresh_id) {
       BRAID_TRY(insert_graph_row(run, *target, columns, std::move(row)));
     } else if (const auto [id, is_new] = ids.insert(id_text(rows[i][0]));
                is_new && action == "update") {
+      if (use != table::RowUse()) builder.uses().add(target->type->id, *id, use);
       BRAID_TRY(builder.update(target->type->id, *id, row.assigned));
     }
   }

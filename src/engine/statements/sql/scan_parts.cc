@@ -8,7 +8,6 @@
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
 #include "engine/statements/sql/scan.h"
-#include "storage/schema/schemaless.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::engine::sql {

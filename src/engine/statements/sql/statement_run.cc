@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/util/utf8.h"
+#include "engine/statements/sql/recorded_uses.h"
 #include "query/lang/sql/statement_text.h"
 
 namespace braid::engine::sql {
@@ -45,7 +46,7 @@ StatementRun::~StatementRun() { worker_.process.reset(); }
 
 Status StatementRun::start(std::string_view mode, std::string_view text,
                            const Parameters& parameters) {
-  text_ = text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0);
+  text_ = base::without_mark(text);
   Message values;
   for (const auto& [name, value] : parameters) {
     Result<Row> parts = braid::sql::flatten(value);
@@ -173,6 +174,14 @@ bool StatementRun::has_read_user_table() {
   const env::Lock lock(mutex_);
   return std::ranges::any_of(scans_,
                              [](const Scan& scan) { return scan.request.table.type == nullptr; });
+}
+
+void StatementRun::record_scans(table::FootprintBuilder& uses) {
+  const env::Lock lock(mutex_);
+  for (const Scan& scan : scans_) {
+    table::PatternReads reads = pattern_of_scan(scan.request, header_, uses.salt());
+    if (!reads.shape.parts.empty()) uses.add(std::move(reads));
+  }
 }
 
 Result<Message> StatementRun::open(const Table& scanned, const Message& request) {

@@ -41,6 +41,8 @@ class StatementRun final : public RowStream {
   Status hold(std::uint64_t bytes) { return budget_.hold(bytes); }
   Status poll() const { return budget_.poll(); }
   bool has_read_user_table() BRAID_EXCLUDES(mutex_);
+  /// Adds the scans so far to the footprint of a write.
+  void record_scans(table::FootprintBuilder& uses) BRAID_EXCLUDES(mutex_);
 
  private:
   Result<Message> exchange(const Message& request);

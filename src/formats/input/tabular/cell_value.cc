@@ -251,11 +251,9 @@ class CellConverter {
     if (std::is_floating_point_v<T> &&
         (column_.values.decimal_mark == ',' || column_.may_group_with_point))
       return false;
-    T number = 0;
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return false;
-    out = number;
-    return true;
+    const std::optional<T> number = base::parse_number<T>(text);
+    if (number) out = *number;
+    return number.has_value();
   }
 
   /// The fast path, for numbers as programs write them.
@@ -494,8 +492,10 @@ class CellConverter {
       return from_json(json, type, out);
     }
     if (const auto* const text = value.as<std::string>()) return from_text(*text, type, out);
-    if (is_sequence(type)) return from_sequence(value, type, out);
-    if (const auto number = number_in(value)) return from_number(value, *number, type, out);
+    const auto number = number_in(value);
+    if (is_sequence(type))
+      return number && std::isnan(*number) ? store({}, out) : from_sequence(value, type, out);
+    if (number) return from_number(value, *number, type, out);
     if (type.kind == ScalarKind::string || is_time(type.kind)) {
       if (const auto* const date = value.as<Date>())
         return from_text(columnar::to_text(*date), type, out);

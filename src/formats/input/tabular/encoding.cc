@@ -136,8 +136,6 @@ class PlannedEncoding {
   load::ByteSource decided_;
 };
 
-bool continues_character(char c) { return (static_cast<unsigned char>(c) & 0xC0U) == 0x80U; }
-
 class Utf8Check {
  public:
   Utf8Check(load::ByteSource source, TextFile file)
@@ -149,7 +147,7 @@ class Utf8Check {
     BRAID_ASSIGN(const std::size_t got, source_(out, size));
     std::string_view text(out, got);
     while (!last_.empty() && last_.size() < kCharacterBytesMax && !text.empty() &&
-           continues_character(text.front())) {
+           !base::starts_character(text.front())) {
       last_ += text.front();
       text.remove_prefix(1);
     }
@@ -157,7 +155,7 @@ class Utf8Check {
     BRAID_TRY(check(std::exchange(last_, {})));
     std::size_t end = text.size();
     while (end > 0 && text.size() - end + 1 < kCharacterBytesMax &&
-           continues_character(text[end - 1]))
+           !base::starts_character(text[end - 1]))
       --end;
     end = end > 0 && !base::is_ascii_byte(text[end - 1]) ? end - 1 : text.size();
     BRAID_TRY(check(text.substr(0, end)));
@@ -167,7 +165,7 @@ class Utf8Check {
 
  private:
   Status check(std::string_view text) {
-    if (byte_ == 0 && text.starts_with(kUtf8Bom)) is_marked_ = true;
+    if (byte_ == 0 && text.starts_with(base::kByteOrderMark)) is_marked_ = true;
     if (lines_.line() == 1 && !file_.allows_nul) {
       const std::size_t nul = text.substr(0, base::find_line_end(text)).find('\0');
       if (nul != std::string_view::npos) {

@@ -12,8 +12,6 @@
 
 namespace braid::tabular {
 
-inline constexpr std::string_view kUtf8Bom = "\xEF\xBB\xBF";
-
 struct TextFile {
   std::string name;
   /// The encoding that an option states, and the one in the plan. Either may be empty.

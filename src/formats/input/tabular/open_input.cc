@@ -8,6 +8,7 @@
 
 #include "base/env/real.h"
 #include "base/util/ascii.h"
+#include "base/util/utf8.h"
 #include "formats/input/decompress.h"
 #include "formats/input/tabular/amount_columns.h"
 #include "formats/input/tabular/arrow/arrow_source.h"
@@ -110,8 +111,7 @@ Result<std::string> first_marks(Lookahead& head) {
   for (std::size_t size = kMagicBytes;; size *= 8) {
     BRAID_TRY(head.fill(size));
     std::string marks;
-    for (const char c :
-         head.text().substr(head.text().starts_with(kUtf8Bom) ? kUtf8Bom.size() : 0)) {
+    for (const char c : base::without_mark(head.text())) {
       if (c != ' ' && c != '\t' && c != '\r' && c != '\n') marks += c;
       if (marks.size() == 2) return marks;
     }
@@ -292,6 +292,12 @@ Result<Input> input_of(LoadSource source) {
     input.path = std::move(source.path);
   }
   return input;
+}
+
+Result<bool> has_records(LoadSource source) {
+  BRAID_ASSIGN(Input input, input_of(std::move(source)));
+  BRAID_ASSIGN(const InputFormat format, detect_and_decode(input));
+  return format == InputFormat::kJson ? begins_with_record(std::move(input)) : false;
 }
 
 Status decode_text(Input& input) {

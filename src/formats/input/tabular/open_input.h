@@ -99,6 +99,8 @@ struct Input {
 
 /// Reads the first bytes, to recognise compression whatever the name.
 Result<Input> input_of(LoadSource source);
+/// Whether the input is Braid's JSON Lines, whose rows name their own types, or is empty.
+Result<bool> has_records(LoadSource source);
 /// Converts an input that must be text to UTF-8. Errors: `parse_error`.
 Status decode_text(Input& input);
 

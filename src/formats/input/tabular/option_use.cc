@@ -2,7 +2,6 @@
 #include "formats/input/tabular/option_use.h"
 
 #include <algorithm>
-#include <string_view>
 
 #include <fmt/format.h>
 

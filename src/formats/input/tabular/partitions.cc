@@ -6,6 +6,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/percent.h"
+#include "base/util/utf8.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/csv/layout.h"
 #include "formats/input/tabular/csv/spelling.h"
@@ -16,7 +17,7 @@ namespace braid::tabular {
 namespace {
 
 std::string percent_decoded(std::string_view text) {
-  return csv::valid_text(base::percent_decode(text));
+  return base::well_formed(base::percent_decode(text));
 }
 
 std::string_view take_last_name(std::string_view& path) {

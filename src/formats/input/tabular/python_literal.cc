@@ -67,6 +67,7 @@ class PythonScanner {
     if (depth > columnar::kDocumentDepthMax) return false;
     if (take("[")) return sequence("]", depth);
     if (take("(")) return sequence(")", depth);
+    if (depth > 0 && take("{}")) return on_mark_('{') && on_mark_('}');
     if (take("{")) return is_at_key() ? dictionary(depth) : sequence("}", depth);
     if (take("<NA>")) return on_element_({Kind::kNone});
     std::string_view word = take_word();
@@ -110,7 +111,8 @@ class PythonScanner {
   /// Reads a string or a number as the name of a member.
   bool take_key(std::string& key) {
     key = take_word();
-    if (key.empty() && is_at_quote()) return take_quoted_element(rest_, key) && take(":");
+    if (is_at_quote() && (key.empty() || std::exchange(key, {}) == "u"))
+      return take_quoted_element(rest_, key) && take(":");
     return is_number(key) && take(":");
   }
 
@@ -227,6 +229,38 @@ std::optional<std::string> python_as_json(std::string_view text) {
   };
   if (!PythonScanner(text, add_mark, add_element).run()) return std::nullopt;
   return json;
+}
+
+bool read_python_members(std::string_view text, std::vector<PythonMember>& out) {
+  out.clear();
+  std::size_t depth = 0;
+  bool is_at_name = false;
+  const auto add_mark = [&](char mark) {
+    if (depth == 0 && mark != '{') return false;
+    if (mark == '{' || mark == '[') ++depth;
+    if (depth > 1) out.back().text += mark;
+    is_at_name = depth == 1 && mark != ':';
+    if (mark == '}' || mark == ']') --depth;
+    return true;
+  };
+  const auto add_element = [&](const PythonElement& element) {
+    using Kind = PythonElement::Kind;
+    if (is_at_name) out.push_back({std::string(element.text)});
+    if (depth == 0 || is_at_name) return is_at_name;
+    PythonMember& member = out.back();
+    if (depth == 1 && (element.kind == Kind::kString || element.kind == Kind::kNone)) {
+      member.kind = element.kind == Kind::kNone ? Cell::Kind::kNull : Cell::Kind::kString;
+      member.text = element.text;
+    } else if (element.kind == Kind::kNumber && element.text.ends_with("inf")) {
+      member.text += element.text == "inf" ? "Infinity" : "-Infinity";
+    } else if (element.kind == Kind::kNaN) {
+      member.text += "NaN";
+    } else {
+      return append_python_element(member.text, element);
+    }
+    return true;
+  };
+  return base::trim(text) == "{}" || PythonScanner(text, add_mark, add_element).run();
 }
 
 bool ListSuffix::add(std::string_view text) {

@@ -10,6 +10,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include "formats/input/tabular/table_source.h"
 
 namespace braid::tabular {
 
@@ -32,6 +35,16 @@ bool visit_python_list(std::string_view text,
 
 /// Nothing unless the text is a sequence or a dictionary that JSON can hold. NaN becomes null.
 std::optional<std::string> python_as_json(std::string_view text);
+
+struct PythonMember {
+  std::string name;
+  /// kNull, kString or kJson, which may have NaN and the infinities.
+  Cell::Kind kind = Cell::Kind::kJson;
+  std::string text = {};
+};
+
+/// Returns false unless the text is a dictionary.
+bool read_python_members(std::string_view text, std::vector<PythonMember>& out);
 
 /// Finds the Neo4j suffix, such as "long[]", that fits all lists of a column.
 class ListSuffix {

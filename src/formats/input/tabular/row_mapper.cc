@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/util/ascii.h"
+#include "base/util/utf8.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/lookahead.h"
@@ -89,11 +90,10 @@ bool has_graph_suffix(const std::string& file) {
 /// The names in the first row, if it begins like the header of a CSV export.
 Result<Columns> peek_exported_header(Lookahead& head) {
   constexpr std::size_t kHeaderBytesMax = std::size_t{1} << 20U;
-  BRAID_TRY(head.fill(kUtf8Bom.size()));
+  BRAID_TRY(head.fill(base::kByteOrderMark.size()));
   Columns columns(1);
   bool is_quoted = false;
-  for (std::size_t at = head.text().starts_with(kUtf8Bom) ? kUtf8Bom.size() : 0;
-       at < kHeaderBytesMax; ++at) {
+  for (std::size_t at = base::mark_bytes(head.text()); at < kHeaderBytesMax; ++at) {
     BRAID_TRY(head.fill(at + 1));
     if (at >= head.text().size()) break;
     const char c = head.text()[at];
@@ -123,7 +123,8 @@ Status choose_reading(Input& input, const InputPlan& plan) {
   Lookahead head(std::move(input.bytes));
   BRAID_ASSIGN(const Columns columns, peek_exported_header(head));
   const TableOrigin origin = origin_of_table(columns, input.name, input.options, plan);
-  input.has_apostrophes = origin != TableOrigin::kSource && head.text().starts_with(kUtf8Bom);
+  input.has_apostrophes =
+      origin != TableOrigin::kSource && head.text().starts_with(base::kByteOrderMark);
   input.bytes = std::move(head).into_source();
   if (origin == TableOrigin::kExport) {
     // Every row of an export is data, and its quotes enclose values.

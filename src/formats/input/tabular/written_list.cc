@@ -2,54 +2,28 @@
 #include "formats/input/tabular/written_list.h"
 
 #include <algorithm>
-#include <charconv>
-#include <cstdint>
 #include <string>
 
 #include "base/util/ascii.h"
+#include "base/util/escapes.h"
 #include "base/util/utf8.h"
 
 namespace braid::tabular {
-namespace {
-
-/// Reads what follows a backslash.
-bool take_list_escape(std::string_view& text, std::string& out) {
-  if (text.empty()) return false;
-  const char letter = text.front();
-  text.remove_prefix(1);
-  if (const std::size_t at = std::string_view("bfnrt\\'\"").find(letter);
-      at != std::string_view::npos) {
-    out += "\b\f\n\r\t\\'\""[at];
-    return true;
-  }
-  const std::size_t width = std::string_view("xuU").find(letter);
-  if (width == std::string_view::npos) return false;
-  const std::size_t digits = std::size_t{2} << width;
-  std::uint32_t point = 0;
-  const std::string_view hex = text.substr(0, digits);
-  if (hex.size() < digits ||
-      std::from_chars(hex.data(), hex.data() + hex.size(), point, 16).ptr != hex.data() + digits)
-    return false;
-  if (point > 0x10FFFF || (point >= 0xD800 && point < 0xE000)) return false;
-  base::append_utf8(out, point);
-  text.remove_prefix(digits);
-  return true;
-}
-
-}  // namespace
 
 bool take_quoted_element(std::string_view& text, std::string& out) {
   const char quote = text.front();
   text.remove_prefix(1);
   while (!text.empty()) {
     const char c = text.front();
-    text.remove_prefix(1);
+    const base::CodePoint escape = base::decode_escape(text, "bfnrt\\'\"xuU");
+    text.remove_prefix(escape.size == 0 ? 1 : escape.size);
     if (c == quote) return true;
     if (c != '\\') {
       out += c;
-    } else if (!take_list_escape(text, out)) {
-      return false;
+      continue;
     }
+    if (escape.size == 0) return false;
+    base::append_utf8(out, escape.value);
   }
   return false;
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/datum/functions/lenient_json.h"
 
-#include <algorithm>
 #include <cstddef>
 
 #include <fmt/format.h>

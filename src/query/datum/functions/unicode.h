@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Text by code points. All functions require valid UTF-8. Internal to the layer.
+// Text by code points. All functions require valid UTF-8.
 // Layer: datum. Threads: pure functions.
 #pragma once
 
@@ -7,9 +7,11 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/utf8.h"
+
 namespace braid::functions {
 
-inline bool starts_character(char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }
+using base::starts_character;
 std::int64_t count_characters(std::string_view text);
 /// The size in bytes of the first `count` characters, or of all if there are fewer.
 std::size_t prefix_bytes(std::string_view text, std::int64_t count);

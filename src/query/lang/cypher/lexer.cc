@@ -3,12 +3,13 @@
 
 #include <algorithm>
 #include <charconv>
-#include <optional>
 
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/util/escapes.h"
 #include "base/util/line_ends.h"
+#include "base/util/source_span.h"
 #include "base/util/utf8.h"
 #include "query/lang/cypher/errors.h"
 
@@ -33,7 +34,7 @@ class Lexer {
 
   Result<std::vector<Token>> run() {
     if (text_.size() > kTextBytesMax) return limit_error(kTextBytesMax, "bytes", here_);
-    if (text_.starts_with("\xEF\xBB\xBF")) here_.byte = 3;
+    here_.byte = base::mark_bytes(text_);
     if (const std::size_t end = base::utf8_end(text_); end != text_.size()) {
       skip(end - here_.byte);
       return syntax_error("InvalidUnicodeCharacter", "the statement is not valid UTF-8", here_)
@@ -57,16 +58,7 @@ class Lexer {
     return here_.byte + ahead < text_.size() ? text_[here_.byte + ahead] : '\0';
   }
 
-  void skip(std::size_t bytes) {
-    for (; bytes > 0; --bytes, ++here_.byte) {
-      if (base::ends_line(text_, here_.byte)) {
-        ++here_.line;
-        here_.column = 1;
-      } else if ((static_cast<unsigned char>(peek()) & 0xC0U) != 0x80U) {
-        ++here_.column;
-      }
-    }
-  }
+  void skip(std::size_t bytes) { here_ = base::place_after(text_, bytes, here_); }
 
   void skip_while(bool (*matches)(char32_t)) {
     while (!rest().empty()) {
@@ -174,39 +166,16 @@ class Lexer {
   }
 
   Status read_escape(std::string& out) {
-    if (peek(1) != 'u' && peek(1) != 'U') {
-      constexpr std::string_view kLetters = "\\'\"`bfnrt";
-      constexpr std::string_view kMeanings = "\\'\"`\b\f\n\r\t";
-      const std::size_t found = kLetters.find(peek(1));
-      // Any other backslash stays, which regular expressions such as '\d' rely on.
-      out += found == std::string_view::npos ? '\\' : kMeanings[found];
-      skip(found == std::string_view::npos ? 1 : 2);
-      return Unit{};
-    }
-    const SourceSpan start = here_;
-    std::optional<std::uint32_t> code = read_code_unit();
-    if (code && *code >= 0xD800 && *code < 0xDC00 && rest().starts_with("\\u")) {
-      const std::uint32_t low = read_code_unit().value_or(0);
-      if (low >= 0xDC00 && low < 0xE000)
-        code = 0x10000 + ((*code - 0xD800) << 10U) + (low - 0xDC00);
-    }
-    if (!code || *code > 0x10FFFF || (*code >= 0xD800 && *code < 0xE000)) {
+    const base::CodePoint escape = base::decode_escape(rest(), "\\'\"`bfnrtuU");
+    if (escape.size == 0 && (peek(1) == 'u' || peek(1) == 'U')) {
       return syntax_error("InvalidUnicodeLiteral",
-                          R"(expected a Unicode character as \uXXXX or \UXXXXXXXX)", start)
+                          R"(expected a Unicode character as \uXXXX or \UXXXXXXXX)", here_)
           .with("remedy", R"(write a backslash as \\)");
     }
-    base::append_utf8(out, *code);
+    // Any other backslash stays, which regular expressions such as '\d' rely on.
+    base::append_utf8(out, escape.size == 0 ? U'\\' : escape.value);
+    skip(escape.size == 0 ? 1 : escape.size);
     return Unit{};
-  }
-
-  std::optional<std::uint32_t> read_code_unit() {
-    const std::size_t size = peek(1) == 'u' ? 6 : 10;
-    if (rest().size() < size) return std::nullopt;
-    const char* start = &text_[here_.byte];
-    std::uint32_t code = 0;
-    if (std::from_chars(start + 2, start + size, code, 16).ptr != start + size) return std::nullopt;
-    skip(size);
-    return code;
   }
 
   std::string_view text_;

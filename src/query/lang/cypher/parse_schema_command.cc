@@ -55,14 +55,8 @@ class SchemaCommandParser {
     return true;
   }
 
-  /// Earlier releases accepted any pattern and names in the statement of a range index.
   void reject(std::string message, SourceSpan span) {
-    Error error = syntax_error("InvalidSchemaCommand", std::move(message), span);
-    if (!command_.edit.creates_range_index()) {
-      tokens_.fail(std::move(error));
-    } else if (!command_.defect) {
-      command_.defect = std::move(error);
-    }
+    tokens_.fail(syntax_error("InvalidSchemaCommand", std::move(message), span));
   }
 
   /// With stand-ins for what only bind_command() knows.

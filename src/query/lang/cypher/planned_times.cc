@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/lang/cypher/planned_times.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 

@@ -147,7 +147,6 @@ Result<std::shared_ptr<const SchemaCommand>> schema_command_of(std::string_view 
 Result<schema::NamedEdit> bind_command(const SchemaCommand& command, const Parameters& parameters,
                                        const Value& settings) {
   using Naming = SchemaCommand::Naming;
-  if (command.defect) return *command.defect;
   schema::NamedEdit edit = command.edit;
   schema::NamedDeclaration& declaration = edit.declaration;
   if (declaration.kind == schema::NamedDeclaration::Kind::fulltext)

@@ -27,8 +27,6 @@ struct SchemaCommand {
   /// The text of an expression: OPTIONS, or the list of a procedure's arguments. May be empty.
   std::string settings;
   std::vector<std::string> parameters;
-  /// Why a range index cannot be declared, although its statement is accepted.
-  std::optional<Error> defect;
 };
 
 /// Null for any other statement.

@@ -17,11 +17,10 @@ inline bool is_writing_procedure(std::string_view name) {
 }
 
 /// A command changes no rows of its statement, but makes a commit of its own.
-inline constexpr std::string_view kCommandProcedures[] = {
-    "apoc.schema.assert", "braid.branch.create", "braid.branch.delete", "braid.branch.merge",
-    "apoc.periodic.iterate"};
+inline constexpr std::string_view kCommandProcedures[] = {"apoc.schema.assert",
+                                                          "apoc.periodic.iterate"};
 
-/// Knows the other commands in `braid.*`. The layer that defines them sets it at startup.
+/// Knows the commands in `braid.*`. The layer that defines them sets it at startup.
 inline std::atomic<bool (*)(std::string_view)> is_added_command{nullptr};
 
 inline bool is_command_procedure(std::string_view name) {

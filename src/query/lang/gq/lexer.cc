@@ -7,7 +7,9 @@
 
 #include "base/util/ascii.h"
 #include "base/util/assert.h"
+#include "base/util/escapes.h"
 #include "base/util/line_ends.h"
+#include "base/util/source_span.h"
 #include "base/util/utf8.h"
 
 namespace braid::gq {
@@ -24,57 +26,11 @@ constexpr Symbol kSymbols[] = {
 #undef BRAID_GQ_SYMBOL
 };
 
-constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-constexpr std::size_t kUnicodeEscapeDigits = 4;
-
 bool is_identifier_start(char c) { return base::is_lower(c) || c == '_'; }
-bool is_high_surrogate(char32_t unit) { return unit >= 0xD800 && unit <= 0xDBFF; }
-bool is_low_surrogate(char32_t unit) { return unit >= 0xDC00 && unit <= 0xDFFF; }
-
-/// The character that `\c` stands for; '\0' for what is no short escape.
-char short_escape(char c) {
-  switch (c) {
-    case '"':
-    case '\\':
-    case '/': return c;
-    case 'n': return '\n';
-    case 'r': return '\r';
-    case 't': return '\t';
-    case 'b': return '\b';
-    case 'f': return '\f';
-    default: return '\0';
-  }
-}
-
-/// The unit of `\uXXXX` at the start of `rest`, or above 0xFFFF if there is none.
-char32_t unicode_escape(std::string_view rest) {
-  constexpr char32_t kNone = 0x10000;
-  if (rest.size() < 2 + kUnicodeEscapeDigits || rest[0] != '\\' || rest[1] != 'u') return kNone;
-  return base::parse_number<std::uint32_t>(rest.substr(2, kUnicodeEscapeDigits), 16)
-      .value_or(kNone);
-}
-
-/// The escape at the start of `rest`: its code point, and its length in bytes; size 0 if it is
-/// none.
-base::CodePoint decode_escape(std::string_view rest) {
-  if (rest.size() < 2) return {};
-  if (const char plain = short_escape(rest[1]); plain != '\0') {
-    return {static_cast<char32_t>(plain), 2};
-  }
-  constexpr std::size_t kSize = 2 + kUnicodeEscapeDigits;
-  const char32_t first = unicode_escape(rest);
-  if (first > 0xFFFF || is_low_surrogate(first)) return {};
-  if (!is_high_surrogate(first)) return {first, kSize};
-  const char32_t second = unicode_escape(rest.substr(kSize));
-  if (!is_low_surrogate(second)) return {};
-  return {0x10000 + ((first - 0xD800) << 10U) + (second - 0xDC00), 2 * kSize};
-}
 
 class Lexer {
  public:
-  explicit Lexer(std::string_view text) : text_(text) {
-    if (text_.starts_with(kByteOrderMark)) here_.byte = kByteOrderMark.size();
-  }
+  explicit Lexer(std::string_view text) : text_(text) { here_.byte = base::mark_bytes(text_); }
 
   Result<std::vector<Token>> run();
   std::string_view first() {
@@ -87,11 +43,7 @@ class Lexer {
   bool at_end() const { return here_.byte >= text_.size(); }
   std::string_view rest() const { return text_.substr(here_.byte); }
   char at(std::size_t ahead) const { return ahead < rest().size() ? rest()[ahead] : '\0'; }
-  /// Moves over `count` ASCII characters of one line.
-  void skip(std::size_t count) {
-    here_.byte += count;
-    here_.column += static_cast<std::uint32_t>(count);
-  }
+  void skip(std::size_t bytes) { here_ = base::place_after(text_, bytes, here_); }
   /// Moves over one code point of any kind; refuses what is not UTF-8.
   Status advance();
   void skip_word() {
@@ -147,14 +99,7 @@ Status Lexer::advance() {
     return Error(ErrorCode::parse_error, "this byte is not UTF-8; save the query text as UTF-8")
         .at(span);
   }
-  const bool ends_line = base::ends_line(text_, here_.byte);
-  here_.byte += point.size;
-  if (ends_line) {
-    ++here_.line;
-    here_.column = 1;
-  } else {
-    ++here_.column;
-  }
+  skip(point.size);
   return Unit{};
 }
 
@@ -241,7 +186,7 @@ Result<TokenKind> Lexer::cut_string() {
       continue;
     }
     const SourceSpan escape_start = here_;
-    const base::CodePoint escape = decode_escape(rest());
+    const base::CodePoint escape = base::decode_escape(rest());
     if (escape.size == 0) {
       skip(1);
       if (!at_end()) BRAID_TRY(advance());
@@ -326,7 +271,7 @@ std::string string_value(std::string_view quoted, bool has_cr_line_ends) {
       rest.remove_prefix(1);
       continue;
     }
-    const base::CodePoint escape = decode_escape(rest);
+    const base::CodePoint escape = base::decode_escape(rest);
     BRAID_ASSERT(escape.size != 0);
     base::append_utf8(out, escape.value);
     rest.remove_prefix(escape.size);

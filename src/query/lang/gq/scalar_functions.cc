@@ -2,13 +2,13 @@
 #include "query/lang/gq/scalar_functions.h"
 
 #include <algorithm>
-#include <chrono>
 #include <limits>
 #include <string_view>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/temporal/calendar.h"
 #include "base/value/value_text.h"
 #include "query/datum/functions/library.h"
 #include "query/datum/functions/unicode.h"
@@ -96,17 +96,8 @@ Result<Datum> as_date_time(const Datum* row) {
 /// The number of days from `start` to the same day `months` later, or to the end of a shorter
 /// month.
 std::int64_t days_in_months(const columnar::CalendarDay& start, std::int64_t months) {
-  // The calendar repeats every 400 years, which keeps the years within the range of std::chrono.
-  constexpr std::int64_t kCycleYears = 400;
-  constexpr std::int64_t kCycleMonths = 12 * kCycleYears;
-  constexpr std::int64_t kCycleDays = 146'097;
-  namespace chrono = std::chrono;
-  const chrono::year_month_day from(chrono::year(static_cast<int>(start.year % kCycleYears)),
-                                    chrono::month(start.month), chrono::day(start.day));
-  chrono::year_month_day to = from + chrono::months(months % kCycleMonths);
-  if (!to.ok()) to = to.year() / to.month() / chrono::last;
-  return months / kCycleMonths * kCycleDays +
-         (chrono::sys_days(to) - chrono::sys_days(from)).count();
+  return temporal::clamped_day({start.year, start.month + months, start.day}) -
+         temporal::clamped_day({start.year, start.month, start.day});
 }
 
 Result<Datum> shifted(Operator op, const Datum& time, const Datum& count) {

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/escapes.h"
+#include "base/util/source_span.h"
 #include "base/util/utf8.h"
 
 namespace braid::graphql {
@@ -79,17 +81,7 @@ class Lexer {
         .at({at_.line, at_.column, at_.byte, is_end() ? 0U : 1U});
   }
 
-  void advance(std::size_t count) {
-    for (; count > 0; --count) {
-      const char c = text_[at_.byte++];
-      if (c == '\n' || (c == '\r' && peek() != '\n')) {
-        ++at_.line;
-        at_.column = 1;
-      } else if ((static_cast<unsigned char>(c) & 0xC0U) != 0x80U) {
-        ++at_.column;
-      }
-    }
-  }
+  void advance(std::size_t count) { at_ = base::place_after(text_, count, at_); }
 
   bool take(std::string_view prefix) {
     if (!text_.substr(at_.byte).starts_with(prefix)) return false;
@@ -105,7 +97,7 @@ class Lexer {
 
   void skip_ignored() {
     while (true) {
-      if (take_any(" \t\r\n,") || take("\xEF\xBB\xBF")) continue;
+      if (take_any(" \t\r\n,") || take(base::kByteOrderMark)) continue;
       if (peek() != '#') return;
       while (!is_line_end()) advance(1);
     }
@@ -134,38 +126,15 @@ class Lexer {
     return error("the number is out of range");
   }
 
-  Result<std::uint32_t> code_unit() {
-    const std::string_view hex = text_.substr(at_.byte, 4);
-    const auto unit = base::parse_number<std::uint32_t>(hex, 16);
-    if (hex.size() < 4 || !unit) return error("expected four hexadecimal digits");
-    advance(4);
-    return *unit;
-  }
-
-  Status escape(std::string& out) {
-    if (!take("u")) {
-      const std::size_t index = std::string_view(R"("\/bfnrt)").find(peek());
-      if (index == std::string_view::npos) return error("unknown escape sequence");
-      out += std::string_view("\"\\/\b\f\n\r\t")[index];
-      advance(1);
-      return Unit{};
-    }
-    BRAID_ASSIGN(std::uint32_t point, code_unit());
-    if (point >= 0xD800 && point < 0xDC00 && take("\\u")) {
-      BRAID_ASSIGN(const std::uint32_t low, code_unit());
-      if (low >= 0xDC00 && low < 0xE000) point = 0x10000 + ((point - 0xD800) << 10U) + low - 0xDC00;
-    }
-    if (point >= 0xD800 && point < 0xE000) return error("incomplete surrogate pair");
-    base::append_utf8(out, point);
-    return Unit{};
-  }
-
   Result<Value> quoted() {
     std::string out;
     while (!take("\"")) {
       if (is_line_end()) return error("the string has no closing quote on its line");
-      if (take("\\")) {
-        BRAID_TRY(escape(out));
+      if (peek() == '\\') {
+        const base::CodePoint escape = base::decode_escape(text_.substr(at_.byte));
+        if (escape.size == 0) return error("unknown escape sequence, or half of a surrogate pair");
+        base::append_utf8(out, escape.value);
+        advance(escape.size);
       } else {
         out += peek();
         advance(1);

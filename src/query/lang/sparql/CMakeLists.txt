@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
 braid_layer(sparql DEPS util regex env temporal value schema table datum LIBS PkgConfig::serd fmt::fmt
-  OpenSSL::Crypto PkgConfig::re2 PkgConfig::utf8proc)
+  OpenSSL::Crypto PkgConfig::re2)

@@ -2,11 +2,12 @@
 #include "query/lang/sparql/lexer.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "base/temporal/calendar.h"
 #include "base/util/ascii.h"
+#include "base/util/escapes.h"
+#include "base/util/source_span.h"
 #include "base/util/utf8.h"
 #include "query/lang/sparql/rdf/naming.h"
 
@@ -33,7 +34,7 @@ bool is_combining(char32_t c) {
 
 }  // namespace
 
-Lexer::Lexer(std::string_view text) : text_(text), at_(text.starts_with("\xEF\xBB\xBF") ? 3 : 0) {
+Lexer::Lexer(std::string_view text) : text_(text), at_(base::mark_bytes(text)) {
   constexpr std::size_t kTextBytesMax = std::size_t{16} << 20U;
   if (text.size() > kTextBytesMax) {
     fail("the request is larger than 16 MiB; load large data from an RDF file",
@@ -46,13 +47,8 @@ Lexer::Lexer(std::string_view text) : text_(text), at_(text.starts_with("\xEF\xB
 
 void Lexer::fail_at(std::size_t byte, std::string message, ErrorCode code) {
   if (error_) return;
-  SourceSpan span{1, 1, byte, byte == token_.begin ? at_ - byte : 1};
-  for (const char c : text_.substr(0, byte)) {
-    if ((static_cast<unsigned char>(c) & 0xC0U) != 0x80U) ++span.column;
-    if (c != '\n') continue;
-    ++span.line;
-    span.column = 1;
-  }
+  SourceSpan span = base::place_after(text_, byte);
+  span.length = byte == token_.begin ? at_ - byte : 1;
   error_ = Error(code, std::move(message)).at(span);
   token_.kind = Token::Kind::kEnd;
 }
@@ -226,18 +222,9 @@ void Lexer::scan_string() {
 }
 
 void Lexer::scan_escape() {
-  if (const std::size_t i = std::string_view("tbnrf\"'\\").find(peek(1));
-      i != std::string_view::npos) {
-    token_.text += "\t\b\n\r\f\"'\\"[i];
-    at_ += 2;
-    return;
-  }
-  const std::size_t size = peek(1) == 'u' ? 6 : 10;
-  const char* begin = &text_[at_];
-  std::uint32_t code = 0;
-  if (!is_among(peek(1), "uU") || at_ + size > text_.size() ||
-      std::from_chars(begin + 2, begin + size, code, 16).ptr != begin + size || code > 0x10FFFF ||
-      (code >= 0xD800 && code <= 0xDFFF)) {
+  const auto [code, size] =
+      base::decode_escape(std::string_view(text_).substr(at_), "tbnrf\"'\\uU");
+  if (size == 0) {
     fail_at(at_, R"(invalid escape sequence; write \\ for a backslash, or \uXXXX for a character)");
     return;
   }

@@ -6,18 +6,18 @@
 #include <fmt/format.h>
 #include <openssl/evp.h>
 #include <re2/re2.h>
-#include <utf8proc.h>
 
 #include "base/regex/regex.h"
 #include "base/util/ascii.h"
 #include "base/util/percent.h"
 #include "base/util/utf8.h"
+#include "query/datum/functions/unicode.h"
 #include "query/lang/sparql/functions.h"
 
 namespace braid::sparql {
 namespace {
 
-bool starts_character(char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }
+using base::starts_character;
 Value like_first(const Call& call, std::string text) {
   return Value::string(std::move(text), call[0].term().language);
 }
@@ -41,21 +41,10 @@ Value call_substr(const Call& call) {
 }
 
 Value call_case(const Call& call) {
-  const bool is_upper = call.name == "UCASE";
-  std::string out;
-  for (std::string_view rest = call[0].text(); !rest.empty();) {
-    const auto [c, size] = base::decode_utf8(rest);
-    if (size == 0) return {};
-    rest.remove_prefix(size);
-    const auto code = static_cast<utf8proc_int32_t>(c);
-    if (is_upper && c == U'\u00DF') {
-      out += "SS";
-    } else {
-      base::append_utf8(
-          out, static_cast<char32_t>(is_upper ? utf8proc_toupper(code) : utf8proc_tolower(code)));
-    }
-  }
-  return like_first(call, std::move(out));
+  const std::string& text = call[0].text();
+  if (!has_room(call, 3 * text.size())) return {};
+  return like_first(
+      call, call.name == "UCASE" ? functions::upper_case(text) : functions::lower_case(text));
 }
 
 Value call_search(const Call& call) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Update operations. Each reads all that it needs before it changes the store.
+#include <algorithm>
+#include <set>
+
 #include <fmt/format.h>
 
 #include "base/util/references.h"
@@ -8,6 +11,14 @@
 
 namespace braid::sparql {
 namespace {
+
+/// Whether the pattern does more than to match triples and to bind values by arithmetic.
+bool has_condition(const Pattern& pattern) {
+  if (pattern.kind == Pattern::Kind::kBind)
+    return pattern.expressions.front().kind != Expression::Kind::kCall;
+  return pattern.query != nullptr || !pattern.expressions.empty() ||
+         std::ranges::any_of(pattern.children, has_condition);
+}
 
 class Updater {
  public:
@@ -70,7 +81,22 @@ class Updater {
       BRAID_TRY(late.check_comparisons());
     }
     for (std::size_t i = 0; i < deleted.size(); ++i) BRAID_TRY(store_.erase(quad_of(deleted[i])));
+    note_computed(deleted);
     return insert_collected();
+  }
+
+  /// A literal counts as computed if a variable gives it, and it replaces another.
+  void note_computed(const TupleSet& deleted) {
+    const auto has_variable = [](const Quad& quad) { return quad[2].is_variable(); };
+    if (std::ranges::none_of(operation_.inserted, has_variable)) return;
+    std::set<std::pair<Id, Id>> replaced;
+    for (std::size_t i = 0; i < deleted.size(); ++i) replaced.emplace(deleted[i][0], deleted[i][1]);
+    const bool is_tested = has_condition(operation_.query.where);
+    for (std::size_t i = 0; i < inserted_.size(); ++i) {
+      const rdf::IdQuad quad = quad_of(inserted_[i]);
+      if (replaced.contains({quad[0], quad[1]}) && runtime_.term(quad[2]).is_literal())
+        store_.note_computed(quad, is_tested);
+    }
   }
 
   Status load() {

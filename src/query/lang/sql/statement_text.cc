@@ -6,6 +6,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/line_ends.h"
+#include "base/util/source_span.h"
 #include "base/util/utf8.h"
 #include "query/lang/sql/protocol.h"
 
@@ -88,15 +89,7 @@ std::set<std::string> possible_tables(std::string_view text) {
 }
 
 SourceSpan span_at(std::string_view text, std::size_t byte) {
-  SourceSpan span;
-  for (; span.byte < std::min(byte, text.size()); ++span.byte) {
-    if (base::ends_line(text, span.byte)) {
-      ++span.line;
-      span.column = 1;
-    } else if ((static_cast<unsigned char>(text[span.byte]) & 0xC0U) != 0x80U) {
-      ++span.column;
-    }
-  }
+  SourceSpan span = base::place_after(text, byte);
   span.length = first_token(text.substr(span.byte)).size();
   return span;
 }

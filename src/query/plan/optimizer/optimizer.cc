@@ -8,6 +8,7 @@
 #include "query/plan/optimizer/match_planner.h"
 #include "query/plan/optimizer/match_rewrites.h"
 #include "query/plan/optimizer/simplify.h"
+#include "query/plan/use_marking.h"
 
 namespace braid::optimizer {
 namespace {
@@ -59,8 +60,9 @@ void fuse_matches(Relation& relation) {
   Relation out;
   for (Operator& op : relation) {
     auto* const match = out.empty() ? nullptr : as<algebra::Match>(out.back());
-    if (auto* const filter = as<algebra::Filter>(op);
-        filter != nullptr && match != nullptr && !algebra::is_volatile(out.back())) {
+    if (auto* const filter = as<algebra::Filter>(op); filter != nullptr && match != nullptr &&
+                                                      !algebra::is_volatile(out.back()) &&
+                                                      algebra::probe_of(op) == nullptr) {
       move_all(filter->conditions, match->conditions);
     } else if (match != nullptr && can_be_fused(out.back()) && can_be_fused(op) &&
                !reuses_edge(*match, *as<algebra::Match>(op))) {
@@ -71,6 +73,8 @@ void fuse_matches(Relation& relation) {
       move_all(next.edges, match->edges);
       move_all(next.conditions, match->conditions);
       match->has_distinct_edges = true;
+      move_all(next.deleted, match->deleted);
+      match->reliance = std::max(match->reliance, next.reliance);
     } else {
       out.push_back(std::move(op));
     }
@@ -103,6 +107,12 @@ bool has_wide_start(const Relation& steps) {
            std::ranges::any_of(algebra::parts_of(step).relations,
                                [](const Relation* inner) { return has_wide_start(*inner); });
   });
+}
+
+void add_probes(algebra::Match& match, const Scope& scope, Relation& out) {
+  if (match.reliance == algebra::Reliance::none) return;
+  auto probes = algebra::take_probes(match, [&scope](Slot slot) { return scope.has(slot); });
+  if (!probes.empty()) out.push_back({algebra::Filter{std::move(probes)}, scope.all_rows()});
 }
 
 /// One way to run a Match.
@@ -142,6 +152,7 @@ class Planner {
         demand.is_read = [&](Slot slot) { return last_uses[slot] > at; };
       }
       if (auto* const match = as<algebra::Match>(op)) {
+        add_probes(*match, scope, out);
         BRAID_ASSIGN(Relation steps, plan_pattern(*match, scope, demand));
         if (top && starts_in_order(steps))
           as<algebra::Sort>(relation[top->sort])->is_presorted = true;

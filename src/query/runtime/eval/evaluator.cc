@@ -148,6 +148,7 @@ Result<ColumnPointer> Evaluator::compute(const Expression& expression, const Bat
     case Kind::recheck:
       if (context_.root.has_deferred_error) return evaluate(expression.operands[0], batch);
       return datum::share(Column::constant(Datum::boolean(true)));
+    case Kind::probe: return probe(expression, batch);
     case Kind::let: {
       Batch inner = batch;
       BRAID_ASSIGN(ColumnPointer value, evaluate(expression.operands[0], batch));
@@ -174,6 +175,24 @@ Result<ColumnPointer> Evaluator::compute(const Expression& expression, const Bat
   }
 }
 
+// The plan need not evaluate the operands for every row, so their errors do not count.
+Result<ColumnPointer> Evaluator::probe(const Expression& expression, const Batch& batch) {
+  std::vector<ColumnPointer> operands;
+  for (const Expression& operand : expression.operands) {
+    if (auto values = evaluate(operand, batch)) operands.push_back(*std::move(values));
+  }
+  BRAID_TRY(context_.budget.step(1 + batch.size));
+  std::optional<UseRecorder>& recorder = context_.recorder;
+  if (recorder && operands.size() < expression.operands.size()) {
+    recorder->note_failed(expression.probe);
+  } else if (recorder) {
+    const auto is_constant = [](const ColumnPointer& column) { return column->is_constant(); };
+    recorder->note_probe(expression.probe, operands,
+                         std::ranges::all_of(operands, is_constant) ? 1 : batch.size);
+  }
+  return datum::share(Column::constant(Datum::boolean(true)));
+}
+
 Result<ColumnPointer> Evaluator::fused(const Expression& expression, const Batch& batch) {
   const Expression& first = expression.operands[0];
   if (invariants_ != nullptr && invariants_->contains(first)) return ColumnPointer();
@@ -188,7 +207,7 @@ Result<ColumnPointer> Evaluator::fused(const Expression& expression, const Batch
     return shared(function->apply({&maps, 1}, batch.size, context_.calls));
   }
   if (first.kind != Kind::property || first.operands[0].kind != Kind::slot ||
-      (function != nullptr && function->name != "size")) {
+      first.use != algebra::Use::none || (function != nullptr && function->name != "size")) {
     return ColumnPointer();
   }
   const Column* const owners = batch.column(first.operands[0].slot).get();
@@ -221,6 +240,8 @@ Result<ColumnPointer> Evaluator::strict(const Expression& expression, const Batc
                                        [](const auto& operand) { return operand->is_constant(); });
   const std::size_t rows = is_constant ? 1 : batch.size;
   BRAID_TRY(context_.budget.step(1 + rows / 16));
+  if (expression.use != algebra::Use::none && context_.recorder)
+    context_.recorder->note_read(expression, operands, rows);
   const auto apply = [&]() -> Result<Column> {
     if (expression.function) return expression.function->apply(operands, rows, context_.calls);
     if (expression.kind >= Kind::text_match && expression.kind <= Kind::vector_distance)

@@ -61,6 +61,7 @@ class Evaluator {
   /// compute(), once for each run of rows that have the same inputs.
   Result<ColumnPointer> compute_runs(const Expression& expression, const Batch& batch);
   Result<ColumnPointer> compute(const Expression& expression, const Batch& batch);
+  Result<ColumnPointer> probe(const Expression& expression, const Batch& batch);
   Result<ColumnPointer> strict(const Expression& expression, const Batch& batch);
   /// For a call on a map literal or a stored list, without building that. Null if it cannot.
   Result<ColumnPointer> fused(const Expression& expression, const Batch& batch);

@@ -27,7 +27,8 @@ class Stager {
     }
   }
 
-  Result<table::BuiltChanges> run() {
+  /// `recorder` may be null.
+  Result<table::BuiltChanges> run(UseRecorder* recorder) {
     ReadContext& context = graph_.context();
     BRAID_TRY(check_virtual_edges_unchanged(graph_));
     if (context.reads) context.reads->report(builder_, graph_.schema(), context.f32_as);
@@ -37,6 +38,8 @@ class Stager {
       if (!changed.rows.empty()) BRAID_TRY(announce(graph_.table_at(position), changed));
     }
     if (const auto& derived = graph_.changes().derived_ids) BRAID_TRY(derived->settle_all());
+    table::FootprintBuilder returned(builder_.uses().salt());
+    if (recorder != nullptr) BRAID_TRY(recorder->report(builder_.uses(), returned));
     std::map<TableId, std::vector<std::string>> removed;
     for (const auto& [element, draft] : rows_) {
       if (!draft->is_deleted || draft->is_new) continue;
@@ -54,6 +57,7 @@ class Stager {
       builder_.note_absorption({noted(survivor), noted(absorbed)});
     auto built = std::move(builder_).finish();
     if (!built) return in_statement(built.error());
+    built->notes.returned = std::move(returned);
     return built;
   }
 
@@ -247,9 +251,9 @@ class Stager {
 
 }  // namespace
 
-Result<table::BuiltChanges> stage_changes(GraphView& graph, table::MutationBuilder builder,
-                                          const env::Crew& crew) {
-  return Stager(graph, builder, crew).run();
+Result<table::BuiltChanges> stage_changes(GraphView& graph, UseRecorder* recorder,
+                                          table::MutationBuilder builder, const env::Crew& crew) {
+  return Stager(graph, builder, crew).run(recorder);
 }
 
 }  // namespace braid::runtime

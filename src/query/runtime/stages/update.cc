@@ -153,9 +153,17 @@ class UpdateStage final : public Stage {
       if (const UpdateItem& item = items_[i]; types_.applies_to(item.given)) {
         BRAID_ASSIGN(value, types_.keep(item.given, target, item.names[0], std::move(value)));
       }
+      record(items_[i], target, items_[i].names[0]);
       context_.writer->set_span(items_[i].span);
       return context_.writer->set_property(target, names[i], std::move(value));
     });
+  }
+
+  void record(const UpdateItem& item, Element element, std::string_view name) {
+    if (item.assignment == algebra::Assignment::unrecorded || !context_.recorder) return;
+    const bool is_label = item.kind >= UpdateItem::Kind::add_labels;
+    context_.recorder->note_set(
+        element, is_label ? table::label_cell(name) : table::property_cell(name), item.assignment);
   }
 
   void clear() {
@@ -254,9 +262,11 @@ class UpdateStage final : public Stage {
     if (item.kind >= UpdateItem::Kind::add_labels) {
       std::erase(update.label_changes, &item);
       update.label_changes.push_back(&item);
+      for (const std::string& label : item.names) record(item, element, label);
       if (!value.is(Type::list)) return Unit{};
       for (const Datum& label : value.elements()) {
         BRAID_TRY(context_.budget.step());
+        record(item, element, label.text());
         if (update.dynamic_labels[&item].emplace(label.text()).second)
           BRAID_TRY(memory_.grow(kEntryBytes + label.text().size()));
       }
@@ -265,6 +275,9 @@ class UpdateStage final : public Stage {
     if (item.kind == UpdateItem::Kind::set_property)
       return assign(update, item.names[0], {value, &item});
     BRAID_ASSIGN(Datum::Map entries, entries_of(value, "SET", context_.graph));
+    if (value.is_element() && item.assignment != algebra::Assignment::unrecorded &&
+        context_.recorder)
+      context_.recorder->note_all_read(value.bits(), algebra::Use::read);
     types_.remove_element_members(item.given, entries);
     const bool replaces = item.kind == UpdateItem::Kind::replace_properties;
     if (replaces) discard_assigned(update, item, entries);
@@ -287,6 +300,7 @@ class UpdateStage final : public Stage {
 
   Status assign(PendingUpdate& update, const std::string& name, PendingUpdate::Assigned value) {
     BRAID_TRY(context_.budget.step());
+    record(*value.item, update.element, name);
     const auto [at, is_new] = update.assigned.try_emplace(name);
     value.follows_replacement =
         is_new ? update.replaced_by != nullptr : at->second.follows_replacement;

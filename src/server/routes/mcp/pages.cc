@@ -9,6 +9,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/util/http_status.h"
+#include "base/util/utf8.h"
 #include "engine/api/errors.h"
 #include "engine/api/fields.h"
 #include "formats/json/json.h"
@@ -116,7 +117,7 @@ void cut_text(Value::Object& holder, std::string_view name, std::size_t bytes_ma
   const std::size_t size = text.size();
   while (json::to_text(Value(text)).size() > bytes_max) {
     std::size_t end = text.size() / 4 * 3;
-    while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
+    while (end > 0 && !base::starts_character(text[end])) --end;
     text.resize(end);
   }
   if (text.size() == size) return;

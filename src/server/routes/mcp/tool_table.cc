@@ -22,8 +22,9 @@ struct Note {
   std::string_view list = {};
 };
 
-/// Each calls the resource endpoint of its name if there is one.
-constexpr Note kReleasedTools[] = {
+/// A tool calls the resource endpoint of its name if there is one, and otherwise the command. A row
+/// needs no note to be a tool.
+constexpr Note kNotes[] = {
     {"health"},
     {"graphs", kReads, "Pass a graph_id as `graph` to the other tools."},
     {"schema", kReads,
@@ -81,10 +82,6 @@ constexpr Note kReleasedTools[] = {
      "The mutation (`query`) or merge commits only if you still hold the lease."},
     {"work_defer", kModifies},
     {"work_cancel", kModifies},
-};
-
-/// A row needs no note to be a tool.
-constexpr Note kNotes[] = {
     {"projection_lineage", kReads,
      "It shows who wrote the row and why, newest first, without history that has expired. Give "
      "`node` or `edge` as [type, id]."},
@@ -132,7 +129,7 @@ constexpr std::string_view kProposingTools[] = {
     "branches_create", "mutate",       "branches_diff",  "branches_join",  "request_open",
     "request_check",   "request_show", "request_update", "request_comment"};
 
-/// "branch resolve" becomes branches_resolve, beside the released branches_merge.
+/// "branch resolve" becomes branches_resolve, beside branches_merge.
 std::string tool_name_of(const ops::Operation& row) {
   std::string name(row.name);
   if (row.parent_name() == "branch") name.insert(row.parent_name().size(), "es");
@@ -140,16 +137,16 @@ std::string tool_name_of(const ops::Operation& row) {
   return name;
 }
 
-BuiltInTool tool_of(const Note& note, bool is_released) {
+BuiltInTool tool_of(const Note& note) {
   const std::string name(note.name);
-  return {name, name, note.effect, note.guidance, note.list, is_released};
+  return {name, name, note.effect, note.guidance, note.list};
 }
 
 std::vector<BuiltInTool> derive_tools() {
   std::vector<BuiltInTool> tools;
   const Routes resources = api::graph_routes();
-  for (const Note& note : kReleasedTools) {
-    BuiltInTool& tool = tools.emplace_back(tool_of(note, true));
+  for (const Note& note : kNotes) {
+    BuiltInTool& tool = tools.emplace_back(tool_of(note));
     const auto route = std::ranges::find(resources, tool.route, &Route::name);
     if (route != resources.end()) tool.row = ops::row_named(route->operation);
     if (tool.name == "graphs") tool.route = "graphs_discovery";
@@ -160,11 +157,8 @@ std::vector<BuiltInTool> derive_tools() {
       continue;
     const std::string name = tool_name_of(row);
     auto tool = std::ranges::find(tools, name, &BuiltInTool::name);
-    if (tool == tools.end()) {
-      const Note* const note = std::ranges::find(kNotes, name, &Note::name);
-      const Note plain{name, row.access.writes() ? kModifies : kReads};
-      tool = tools.insert(tool, tool_of(note == std::end(kNotes) ? plain : *note, false));
-    }
+    if (tool == tools.end())
+      tool = tools.insert(tool, tool_of({name, row.access.writes() ? kModifies : kReads}));
     tool->route = api::command_route(row).name;
     tool->row = &row;
     if (!tool->writes() && row.find(ops::kFormat.name) != nullptr) tool->list = "rows";
@@ -182,10 +176,8 @@ std::span<const BuiltInTool> built_in_tools() {
 }
 
 const BuiltInTool* find_tool(std::string_view name) {
-  const bool has_prefix = name.starts_with(kBuiltInPrefix);
-  if (has_prefix) name.remove_prefix(kBuiltInPrefix.size());
   for (const BuiltInTool& tool : built_in_tools()) {
-    if (tool.name == name && !(has_prefix && tool.is_released)) return &tool;
+    if (tool.name == name) return &tool;
   }
   return nullptr;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The built-in MCP tools: the released ones, and one for each other row of the table of operations,
-// unless `not_in.mcp` of the row or of its group gives a reason. Each one calls one route.
+// The built-in MCP tools: one for each row of the table of operations, unless `not_in.mcp` of the
+// row or of its group gives a reason, and some for other routes. Each one calls one route.
 // Layer: routes. Threads: any.
 #pragma once
 
@@ -23,9 +23,6 @@ struct BuiltInTool {
   std::string_view guidance = {};
   /// The member of the result that read_page() divides. Empty if the route has its own pages.
   std::string_view list = {};
-  /// A stored query gives way to a released tool of its name. Any other tool gives way to the
-  /// query, and gets kBuiltInPrefix.
-  bool is_released = false;
   /// Null if it has none.
   const ops::Operation* row = nullptr;
   /// Whether it is in the set kProposeTools.
@@ -33,8 +30,6 @@ struct BuiltInTool {
 
   bool writes() const { return effect != Effect::kReads; }
 };
-
-inline constexpr std::string_view kBuiltInPrefix = "builtin_";
 
 /// The short set of tools for an agent that proposes changes. They omit vectors by default.
 inline constexpr std::string_view kProposeTools = "propose";

@@ -201,8 +201,7 @@ bool keeps_null(std::string_view route, const std::string& name, const Value::Ob
 }  // namespace
 
 std::string stored_tool_name(const std::string& query) {
-  const BuiltInTool* const tool = find_tool(query);
-  const bool collides = (tool != nullptr && tool->is_released) || query.starts_with("stored_");
+  const bool collides = find_tool(query) != nullptr || query.starts_with("stored_");
   return portable_name(collides ? "stored_" + query : query);
 }
 
@@ -267,7 +266,7 @@ shape::Fields Tools::fields_of(const BuiltInTool& tool, const server::Route& rou
                                               : "Optional, because there is only one graph"));
     fields.back().is_required = default_graph_.empty();
   }
-  if (tool.writes() && (tool.is_released || has_field(route.request, ops::kKey.name)))
+  if (tool.writes() && (!route.has_declared_result || has_field(route.request, ops::kKey.name)))
     fields.push_back(key_field());
   if (tool.name == "mutate") fields.push_back(head_field());
   for (Field field : route.request) {
@@ -284,15 +283,10 @@ shape::Fields Tools::fields_of(const BuiltInTool& tool, const server::Route& rou
 
 Value::List Tools::list() {
   Value::List out;
-  const std::vector<StoredTool> stored = stored_tools();
   for (const BuiltInTool& tool : built_in_tools()) {
     const server::Route* route = route_of(tool);
     if (route == nullptr || !offers(tool) || (is_read_only_ && tool.writes())) continue;
-    const bool is_taken = std::ranges::count(stored, tool.name, &StoredTool::name) > 0;
-    const std::string name = fmt::format("{}{}", is_taken ? kBuiltInPrefix : "", tool.name);
-    if (std::ranges::count(stored, name, &StoredTool::name) > 0) continue;
-    shape::Fields fields =
-        reworded_fields({tool.row, fields_of(tool, *route), only_proposes_}, tool.is_released);
+    shape::Fields fields = reworded_fields({tool.row, fields_of(tool, *route), only_proposes_});
     std::string_view guidance = tool.guidance;
     if (only_proposes_) {
       fields = for_short_set(std::move(fields));
@@ -301,10 +295,10 @@ Value::List Tools::list() {
       if (tool.name == "request_show") guidance = "Pages divide the comments.";
     }
     out.push_back(tool_entry(
-        name, fmt::format("{}.{}{}", route->summary, guidance.empty() ? "" : " ", guidance), fields,
-        tool.effect));
+        tool.name, fmt::format("{}.{}{}", route->summary, guidance.empty() ? "" : " ", guidance),
+        fields, tool.effect));
   }
-  for (const StoredTool& tool : stored) {
+  for (const StoredTool& tool : stored_tools()) {
     if (!is_read_only_ || !tool.query->is_mutation)
       out.push_back(describe_stored(tool.name, *tool.query, only_proposes_));
   }
@@ -389,8 +383,8 @@ Answer Tools::run_built_in(const BuiltInTool& tool, const server::Route& route,
                        "this MCP server has only one graph; omit the argument `graph`");
     }
   }
-  // The other released tools also accept the unlisted fields of their routes.
-  if (!tool.is_released || !takes_graph(route)) {
+  // A resource endpoint checks the names itself, and also accepts its unlisted fields.
+  if (route.has_declared_result || !takes_graph(route)) {
     if (const Status valid = check_names(tool, fields_of(tool, route), arguments); !valid)
       return failure(valid.error());
   }
@@ -480,7 +474,7 @@ Value Tools::run_stored(const StoredTool& tool, const Value::Object& arguments) 
 
 Result<Value> Tools::run(const std::string& name, const Value::Object& arguments) {
   const BuiltInTool* const tool = find_tool(name);
-  if (tool == nullptr || !tool->is_released) {
+  if (tool == nullptr) {
     for (const StoredTool& stored : stored_tools()) {
       if (stored.name == name) return run_stored(stored, arguments);
     }

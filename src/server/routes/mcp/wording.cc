@@ -103,7 +103,7 @@ std::string in_tool_words(base::MarkedView marked, const Vocabulary& words, bool
 
 }  // namespace
 
-shape::Fields reworded_fields(const Vocabulary& words, bool is_released) {
+shape::Fields reworded_fields(const Vocabulary& words) {
   shape::Fields fields = words.fields;
   for (Field& field : fields) {
     const ops::Field* const own = words.row == nullptr ? nullptr : words.row->find(field.name);
@@ -111,7 +111,7 @@ shape::Fields reworded_fields(const Vocabulary& words, bool is_released) {
     if (own != nullptr && own->is_file() && field.type == Field::Type::kAny) {
       field.help = std::string(replacement_of(kFileHelp, field.name));
       if (field.help.empty()) field.help = "The contents, as text";
-      if (!is_released) field.type = Field::Type::kString;
+      field.type = Field::Type::kString;
     } else if (field.name == ops::kYes.name) {
       field.help +=
           ". Omit it at first: if the call needs it, it fails with confirmation_required, changes "

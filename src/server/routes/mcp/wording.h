@@ -18,8 +18,8 @@ struct Vocabulary {
   bool only_proposes = false;
 };
 
-/// A file becomes a string, but that of a released tool keeps its other forms.
-shape::Fields reworded_fields(const Vocabulary& words, bool is_released);
+/// A file becomes a string.
+shape::Fields reworded_fields(const Vocabulary& words);
 /// Changes the strings that have own_marker(). `member` is the name of the value in its object.
 Value reworded(const Value& value, const Vocabulary& words, std::string_view member = {});
 

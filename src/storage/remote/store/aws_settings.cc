@@ -16,6 +16,7 @@
 #include "base/util/ascii.h"
 #include "base/util/percent.h"
 #include "base/util/quoting.h"
+#include "base/util/utf8.h"
 #include "storage/remote/store/location.h"
 
 namespace braid::store {
@@ -335,7 +336,7 @@ Result<std::string> container_url(std::string_view relative_uri, std::string_vie
 }
 
 Result<AwsProfile> parse_aws_profile(std::string_view text, std::string_view name) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  text = base::without_mark(text);
   AwsProfile profile;
   bool is_chosen = false;
   std::string parent;

@@ -2,7 +2,6 @@
 #include "storage/search/embedding/client.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 
 #include <fmt/format.h>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/search/embedding/protocol.h"
 
-#include <algorithm>
 #include <bit>
 #include <cmath>
 #include <limits>

@@ -21,8 +21,14 @@ class Stored(kv_test.StoredGraph):
                 ("", "2,20\n9,90", [20, 33, 50, 70, 88, 90, 100, 110])):
             name = f"orders{month}.csv"
             (self.folder / name).write_text(f"id,total\n{row}\n")
-            self.write("load", "g", "--data", name, "--type", "Order", "--mode", "refresh", "--yes")
+            load = "load", "g", "--data", name, "--type", "Order", "--mode", "refresh"
+            # The files were in another folder, so the refusal only proposes their sources.
+            self.write(*load, "--source", self.write(*load, status=1)["details"]["source"])
             self.assertEqual(self.totals(), totals)
+        names = self.column("name", "source", "list", "g")
+        self.assertEqual([name.split("-")[0] for name in names],
+                         ["orders", "orders_apr", "orders_feb", "unnamed"])
+        self.assertEqual(self.column("type", "source", "list", "g"), ["Order"] * 4)
         self.assert_verifies()
 
 

@@ -9,7 +9,6 @@
 #include "base/util/ascii.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
-#include "formats/input/document_reader.h"
 #include "formats/input/tabular/arrow/cell_decoder.h"
 #include "formats/input/tabular/arrow/pandas_index.h"
 #include "formats/input/tabular/arrow/plain_cells.h"
@@ -124,22 +123,6 @@ bool is_skipped(const std::string& name, const std::vector<Field>& fields,
     return skip == name ||
            (base::same_name(skip, name) && std::ranges::count(fields, skip, &Field::name) == 0);
   });
-}
-
-/// Makes a value of each cell that plain JSON would misread. Numbers keep their digits.
-Status read_extended_cell(Cell& cell) {
-  if (cell.kind == Cell::Kind::kJson && cell.text.empty()) cell.kind = Cell::Kind::kAbsent;
-  if (!cell.text.starts_with('"') && cell.text.find("\"$") == std::string_view::npos) return Unit{};
-  columnar::JsonCursor cursor(cell.text);
-  columnar::JsonToken token;
-  Value document;
-  if (!cursor.value(token) || load::read_document(cursor, token, document) ||
-      cursor.position() != cell.text.size())
-    return Error(ErrorCode::parse_error, "the value is not valid JSON");
-  BRAID_ASSIGN(cell.value, columnar::from_extended_json(document));
-  cell.kind = Cell::Kind::kValue;
-  cell.text = {};
-  return Unit{};
 }
 
 struct Selection {

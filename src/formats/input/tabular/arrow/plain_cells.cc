@@ -3,6 +3,8 @@
 
 #include <simdjson.h>
 
+#include "base/util/utf8.h"
+
 namespace braid::tabular::arrow {
 
 PlainCells::PlainCells(const Field& field, const ArrayView& array, std::uint64_t begin,
@@ -43,7 +45,7 @@ bool PlainCells::check_strings(std::uint64_t begin, std::uint64_t end) {
     const std::uint64_t to = offset_at(row + 1);
     if (to < from || to > last) return false;
     // Valid text is valid in parts unless one begins inside a character.
-    if (from < to && (static_cast<std::uint8_t>(text_[from]) & 0xC0U) == 0x80U) return false;
+    if (from < to && !base::starts_character(text_[from])) return false;
     bytes_max_ = std::max(bytes_max_, to - from);
   }
   return simdjson::validate_utf8(text_.substr(first, last - first));

@@ -11,9 +11,9 @@
 
 #include "base/util/ascii.h"
 #include "base/util/line_ends.h"
+#include "base/util/utf8.h"
 #include "base/util/warnings.h"
 #include "formats/input/row_elements.h"
-#include "formats/input/tabular/csv/edge_attributes.h"
 #include "formats/input/tabular/csv/edge_list.h"
 #include "formats/input/tabular/csv/layout.h"
 #include "formats/input/tabular/csv/planned_layout.h"
@@ -57,8 +57,7 @@ struct CsvFile {
     return row.spans_lines && may_hide_rows(row, cells, layout.dialect.delimiter, columns.size());
   }
   bool is_repeated_header(const SplitRow& row) const {
-    return skips_repeated_headers &&
-           row.text.substr(row.text.starts_with(kUtf8Bom) ? kUtf8Bom.size() : 0) == layout.header;
+    return skips_repeated_headers && base::without_mark(row.text) == layout.header;
   }
   /// A row that has the fields of the table is data, whatever it begins with, unless spaces
   /// separate them.
@@ -85,7 +84,7 @@ class CsvChunk final : public Chunk {
         byte_(byte) {}
 
   const Columns& columns() override { return file_.columns; }
-  std::string text_of(const Row& /*row*/) override { return valid_text(split_.text); }
+  std::string text_of(const Row& /*row*/) override { return base::well_formed(split_.text); }
   bool rewind() override {
     splitter_ = Splitter(text_, file_.layout.dialect, file_.keeps_spaces);
     return true;
@@ -131,7 +130,7 @@ class CsvChunk final : public Chunk {
     const std::vector<std::string>& names = file_.layout.names;
     cells.resize(2);
     cells.resize(names.size(), {.kind = Cell::Kind::kNull});
-    for (const EdgeAttribute& attribute : attributes_) {
+    for (const PythonMember& attribute : attributes_) {
       std::size_t column = 2;
       while (column < names.size() && names[column] != attribute.name) ++column;
       if (column >= names.size()) {
@@ -176,7 +175,7 @@ class CsvChunk final : public Chunk {
   std::uint64_t line_;
   std::uint64_t byte_;
   SplitRow split_;
-  std::vector<EdgeAttribute> attributes_;
+  std::vector<PythonMember> attributes_;
   bool is_utf8_ = false;
 };
 
@@ -329,7 +328,7 @@ class CsvSource final : public TableSource {
   Status skip_preamble() {
     CsvOptions& options = input_.options.csv;
     BRAID_TRY(buffer_line());
-    while (in_.text().starts_with(kUtf8Bom)) skip(kUtf8Bom.size());
+    while (in_.text().starts_with(base::kByteOrderMark)) skip(base::kByteOrderMark.size());
     const std::size_t quote = in_.text().starts_with('"') ? 1 : 0;
     if (in_.text().substr(quote).starts_with(kSpellingLinePrefix)) {
       BRAID_ASSIGN(const std::size_t size, buffer_line());

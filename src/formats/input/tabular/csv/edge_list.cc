@@ -6,7 +6,6 @@
 
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
-#include "formats/input/tabular/csv/edge_attributes.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/mapping/header.h"
 #include "formats/input/tabular/mapping/names.h"
@@ -75,7 +74,7 @@ class EdgeListFinder {
   }
 
   void read_lines() {
-    std::string_view rest = text_.substr(text_.starts_with(kUtf8Bom) ? kUtf8Bom.size() : 0);
+    std::string_view rest = base::without_mark(text_);
     // The last line may be cut.
     if (text_.size() >= kExaminedBytes) rest = rest.substr(0, rest.find_last_of("\r\n"));
     const auto has_mark = [](std::string_view line) {
@@ -106,7 +105,7 @@ class EdgeListFinder {
                            (delimiter == ' ' && text_.find("{\"") == std::string_view::npos);
     if (!is_python || std::string_view(" \t,;|").find(delimiter) == std::string_view::npos)
       return false;
-    std::vector<EdgeAttribute> attributes;
+    std::vector<PythonMember> attributes;
     const bool is_valid = read_edge_attributes(first, delimiter, attributes);
     // Otherwise the words of the dictionary would become columns.
     if (!is_valid &&
@@ -120,7 +119,7 @@ class EdgeListFinder {
       const std::string_view line = take_line(rest);
       if (base::utf8_end(line) < line.size() || !read_edge_attributes(line, delimiter, attributes))
         continue;
-      for (const EdgeAttribute& attribute : attributes) {
+      for (const PythonMember& attribute : attributes) {
         if (list_.names.size() == kColumnsMax || !seen.insert(attribute.name).second) continue;
         list_.names.push_back(attribute.name);
         if (!is_endpoint_name(match_key(attribute.name))) continue;
@@ -268,6 +267,19 @@ bool is_source_name(std::string_view name) {
 bool is_edge_list_comment(std::string_view line) {
   return (line.starts_with('#') || line.starts_with('%')) &&
          (line.size() == 1 || line[1] == ' ' || line[1] == line[0]);
+}
+
+bool read_edge_attributes(std::string_view line, char delimiter, std::vector<PythonMember>& out) {
+  for (int field = 0; field < 2; ++field) {
+    line = base::trim_blanks(line);
+    const std::size_t end = delimiter == ' ' ? line.find_first_of(" \t") : line.find(delimiter);
+    if (end == std::string_view::npos) return false;
+    line.remove_prefix(end + 1);
+  }
+  return read_python_members(line, out) && out.size() <= 1'024 &&
+         std::ranges::all_of(out, [&](const PythonMember& each) {
+           return std::ranges::count(out, each.name, &PythonMember::name) == 1;
+         });
 }
 
 std::optional<EdgeList> find_edge_list(std::string_view text, const Input& input) {

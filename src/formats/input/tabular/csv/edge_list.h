@@ -12,6 +12,7 @@
 
 #include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/open_input.h"
+#include "formats/input/tabular/python_literal.h"
 
 namespace braid::tabular::csv {
 
@@ -35,6 +36,10 @@ bool has_edge_list_name(std::string_view path);
 bool is_source_name(std::string_view name);
 /// Whether the line begins with `#` or `%`, other than as in `#tag`.
 bool is_edge_list_comment(std::string_view line);
+
+/// Reads a line of NetworkX, such as `a b {'weight': 1}`. Returns false unless it is two fields and
+/// a dictionary of at most 1,024 distinct keys.
+bool read_edge_attributes(std::string_view line, char delimiter, std::vector<PythonMember>& out);
 
 /// `text` is the beginning of the input. Returns nothing for ordinary CSV, whatever its rows mean.
 std::optional<EdgeList> find_edge_list(std::string_view text, const Input& input);

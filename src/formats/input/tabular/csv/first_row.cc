@@ -139,9 +139,15 @@ bool first_row_recurs(std::string_view rows, Dialect dialect) {
   const bool is_triple =
       count == 3 && columns.size() == 3 && dialect.delimiter != ',' && dialect.delimiter != ';';
   std::size_t predicates = 0;
+  std::size_t recurrences = 0;
   while (splitter.next(row, cells)) {
     if (row.text.ends_with(first)) continue;  // a repeated header
-    for (const Cell& cell : cells) unseen.erase(cell.text);
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      // A label may name its column once, as `English` does in a list of languages.
+      const bool is_own =
+          i > 0 && i < columns.size() && columns[i].filled > 2 && cells[i].text == columns[i].head;
+      if (!is_own || ++recurrences > 1) unseen.erase(cells[i].text);
+    }
     if (cells.size() != 3 || columns.size() != 3) continue;
     if (cells[1].text == columns[1].head || (is_triple && cells[2].text == columns[2].head))
       ++predicates;

@@ -475,17 +475,6 @@ Result<Layout> detect_layout(const Sample& sample, const Input& input, const Ser
   return LayoutDetector(sample, input, series, warnings).detect();
 }
 
-std::string valid_text(std::string_view text) {
-  std::string out;
-  for (;;) {
-    const std::size_t end = base::utf8_end(text);
-    out += text.substr(0, end);
-    if (end == text.size()) return out;
-    out += "\uFFFD";
-    text.remove_prefix(end + 1);
-  }
-}
-
 std::string row_excerpt(std::string_view text) { return base::excerpt(text, 60); }
 
 std::string delimiter_name(char delimiter) {

@@ -47,8 +47,6 @@ struct Layout {
 Result<Layout> detect_layout(const Sample& sample, const Input& input, const Series* series,
                              load::Warnings& warnings);
 
-/// Replaces the bytes that are not UTF-8 with U+FFFD.
-std::string valid_text(std::string_view text);
 /// The beginning of a row, for a message.
 std::string row_excerpt(std::string_view text);
 std::string delimiter_name(char delimiter);

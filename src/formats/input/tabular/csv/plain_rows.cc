@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/util/line_ends.h"
+#include "base/util/utf8.h"
 #include "formats/input/tabular/csv/layout.h"
 #include "formats/input/tabular/csv/quoting.h"
 #include "formats/input/tabular/encoding.h"
@@ -28,7 +29,7 @@ Error PlainRows::fault(std::string message, std::string remedy) const {
 
 Status PlainRows::skip_preamble() {
   BRAID_TRY(in_.fill(16));
-  while (in_.text().starts_with(kUtf8Bom)) in_.drop(kUtf8Bom.size());
+  while (in_.text().starts_with(base::kByteOrderMark)) in_.drop(base::kByteOrderMark.size());
   const std::string_view first = in_.text().substr(0, base::find_line_end(in_.text()));
   if (first.size() == 5 && first.starts_with("sep=") && first.find_first_of(",;\t|") == 4) {
     delimiter_ = delimiter_.value_or(first.back());

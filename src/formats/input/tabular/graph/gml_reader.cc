@@ -34,10 +34,9 @@ char32_t gml_entity(std::string_view name) {
       "uacute", "ucirc",  "uuml",   "yacute", "thorn",  "yuml"};
   if (name.starts_with('#')) {
     const bool is_hex = name.starts_with("#x") || name.starts_with("#X");
-    const char* const end = name.data() + name.size();
-    std::uint32_t code = 0;
-    if (std::from_chars(name.data() + (is_hex ? 2 : 1), end, code, is_hex ? 16 : 10).ptr != end)
-      return 0;
+    const std::uint32_t code =
+        base::parse_number<std::uint32_t>(name.substr(is_hex ? 2 : 1), is_hex ? 16 : 10)
+            .value_or(0);
     return code > 0x10FFFF || (code >= 0xD800 && code < 0xE000) ? 0 : code;
   }
   for (const auto& [known, character] : kMarkup) {

@@ -2,10 +2,10 @@
 #include "formats/input/tabular/graph/graph_file.h"
 
 #include <algorithm>
-#include <string>
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/utf8.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/graph/readers.h"
 
@@ -58,7 +58,7 @@ bool begins_as_gml(std::string_view text) {
 }  // namespace graph
 
 InputFormat graph_format_of(std::string_view head) {
-  if (head.starts_with(kUtf8Bom)) head.remove_prefix(kUtf8Bom.size());
+  head = base::without_mark(head);
   graph::drop_space(head);
   if (head.starts_with('<')) {
     const std::string_view root = graph::root_element_of(head);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/util/utf8.h"
 #include "formats/input/tabular/encoding.h"
 
 namespace braid::tabular::graph {
@@ -44,7 +45,8 @@ Result<std::string_view> TextScanner::take_until(std::string_view stops) {
 
 Status TextScanner::skip_space() {
   for (;;) {
-    if (place_.byte == 0 && window().starts_with(kUtf8Bom)) take(kUtf8Bom.size());
+    if (place_.byte == 0 && window().starts_with(base::kByteOrderMark))
+      take(base::kByteOrderMark.size());
     take(window().find_first_not_of(" \t\r\n"));
     if (!window().empty()) return Unit{};
     BRAID_ASSIGN(const bool has_more, extend());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds what identifies the rows that have no key of one column, and the foreign keys to them.
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -61,12 +62,6 @@ bool is_time_of_event(const ColumnSurvey& column) {
          });
 }
 
-/// Like "season", whether its values are 2025 or "2025/26".
-bool names_period(const ColumnSurvey& column) {
-  return is_one_of(column.field.key,
-                   {"season", "year", "quarter", "month", "week", "day", "date", "period"});
-}
-
 class CompositeFinder {
  public:
   explicit CompositeFinder(Survey& survey) : survey_(survey), types_(survey.types) {}
@@ -100,6 +95,8 @@ class CompositeFinder {
   }
 
  private:
+  static constexpr std::size_t kMembersMax = 4;
+
   /// Null if the sources must be read again for it.
   const ValueSet* values_of(std::size_t type, const Tuple& tuple) {
     if (const auto found = types_[type].tuples.find(tuple); found != types_[type].tuples.end())
@@ -126,7 +123,7 @@ class CompositeFinder {
       if (pairs == nullptr || pairs->has_duplicates()) return;
       for (const ColumnSurvey& column : type.columns) {
         if (is_time_of_event(column) ||
-            (names_period(column) && column.profile.value_count() == type.rows))
+            (names_period(column.field.key) && column.profile.value_count() == type.rows))
           members.push_back(&column);
       }
     }
@@ -139,7 +136,7 @@ class CompositeFinder {
       return &other != &type && !tuple_named(other, std::array{column.field.name}).empty();
     };
     return is_id_name(column.field.name) || is_time_of_event(column) || numbers_lines(column) ||
-           names_period(column) ||
+           names_period(column.field.key) ||
            is_one_of(column.field.key, {"line", "seq", "position", "version"}) ||
            std::ranges::count(type.references, &column, &Reference::column) > 0 ||
            (!names_an_attribute(column.field.name) && !column.field.is_unnamed &&
@@ -154,7 +151,6 @@ class CompositeFinder {
   }
 
   void identify_nodes(std::size_t index) {
-    constexpr std::size_t kMembersMax = 4;
     TypeSurvey& type = types_[index];
     const ColumnList declared =
         columns_in(type, tuple_named(type, survey_.table_of(type).info.primary_key));
@@ -184,7 +180,60 @@ class CompositeFinder {
       type.identity = columns_in(type, tuple);
     } else if (values != nullptr || tuple.size() < 2) {
       identify_lines(index);
+      if (!type.identity) identify_panel(index);
     }
+  }
+
+  static bool is_period(const ColumnSurvey& column) {
+    return names_period(column.field.key) || is_time_of_event(column);
+  }
+
+  /// The leading columns before the first measure, without counters and incomplete texts.
+  static Tuple dimensions_of(const TypeSurvey& type) {
+    constexpr std::size_t kLeadingMax = 6;
+    Tuple found;
+    for (std::size_t i = 0; i < std::min(type.columns.size(), kLeadingMax); ++i) {
+      const ColumnSurvey& column = type.columns[i];
+      const bool is_member = can_be_member(type, column);
+      if (is_frame_index(column) || (!is_member && column.is_text())) continue;
+      const std::string& name = column.field.name;
+      if (!is_member || !(column.is_text() || is_period(column) || is_id_name(name))) break;
+      found.push_back(i);
+    }
+    return found;
+  }
+
+  /// A panel has one row for each combination of its dimensions, of which one is a period, as in
+  /// `country, year, value`. It takes all of them, because fewer could be unique by chance.
+  void identify_panel(std::size_t index) {
+    TypeSurvey& type = types_[index];
+    const Tuple dimensions = dimensions_of(type);
+    const ColumnList columns = columns_in(type, dimensions);
+    if (std::ranges::none_of(columns, [](const auto* each) { return is_period(*each); }) ||
+        dimensions.back() + 1 == type.columns.size())
+      return;
+    // In a list of events, the dates are often unique, and the next file may repeat one.
+    const auto repeats = [](const ColumnSurvey* each) { return each->values.has_duplicates(); };
+    if (!std::ranges::all_of(columns, repeats)) return;
+    std::vector<const ValueSet*> groups{&columns.front()->values};
+    for (auto last = dimensions.begin() + 1; last != dimensions.end(); ++last)
+      groups.push_back(values_of(index, {dimensions.begin(), last + 1}));
+    if (std::ranges::count(groups, nullptr) > 0 || groups.back()->has_duplicates()) return;
+    ColumnList members{columns.front()};
+    for (std::size_t i = 1; i < columns.size(); ++i) {
+      const ColumnSurvey& column = *columns[i];
+      // A column that splits none of the groups is a label of the earlier ones, or their code.
+      const bool is_label = !is_period(column) && groups[i - 1]->has_duplicates() &&
+                            groups[i - 1]->distinct() == groups[i]->distinct() &&
+                            column.values.distinct() > 1;
+      if (!is_label) {
+        members.push_back(&column);
+      } else if (is_id_name(column.field.name) && !is_period(*members.back()) &&
+                 members.back()->values.distinct() == column.values.distinct()) {
+        members.back() = &column;
+      }
+    }
+    if (members.size() <= kMembersMax) type.identity = std::move(members);
   }
 
   /// Like "Line Item". Unlike a count of lines, it starts again and again.

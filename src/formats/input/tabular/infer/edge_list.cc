@@ -170,7 +170,10 @@ double overlap_of(const ColumnPair& pair) {
 bool has_own_key(const Survey& survey, const TypeSurvey& type, const ColumnPair& pair) {
   if (survey.table_of(type).info.primary_key.size() == 1) return true;
   if (type.key != nullptr && type.key != pair.from && type.key != pair.to) return true;
-  return pair.names == Names::kAny && is_own_id(type, type.columns.front());
+  if (pair.names != Names::kAny) return false;
+  return is_own_id(type, type.columns.front()) ||
+         (!is_id_name(pair.from->field.name) && !is_id_name(pair.to->field.name) &&
+          later_id_of(type) != nullptr);
 }
 
 bool creates_nodes(const Survey& survey, const TypeSurvey& type) {

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/file_reader.h"
 #include "base/env/spool.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/mapping/binding.h"
@@ -117,6 +118,16 @@ void add_stored_types(Survey& survey, const StoredTypes& stored) {
   }
 }
 
+/// Without inference, knows.csv gives the type `knows`. Its edges must not also become `Knows`.
+void keep_stored_name(TypeSurvey& type, const std::vector<std::string>& stored) {
+  if (std::ranges::count(stored, type.valid_name()) > 0) return;
+  const auto found = std::ranges::find_if(
+      stored, [&](const std::string& name) { return is_same_type_name(type.source_name, name); });
+  if (found == stored.end()) return;
+  type.source_name = *found;
+  type.is_named_by_file = false;
+}
+
 /// A few rows may suggest another key than the graph has.
 void follow_planned_key(const schema::Schema& graph, TypeSurvey& type) {
   const schema::NodeType* const declared =
@@ -194,6 +205,7 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   for (TypeSurvey& type : survey.types) {
     if (type.is_named_by_file && is_placeholder_name(type.file))
       type.source_name = type.is_edge ? "Edge" : "Node";
+    if (type.is_edge && type.is_named_by_file) keep_stored_name(type, stored.edge_types);
   }
   // Edges may refer to the nodes that were only counted.
   if (std::ranges::none_of(survey.tables, &TableSurvey::is_opaque))
@@ -269,20 +281,15 @@ Result<SchemaProposal> run_passes(std::size_t count, const SourceOpener& open,
       .with("remedy", "describe them with <type>, <header>, <from_column> and <to_column>"_refs);
 }
 
-struct OpenFile {
+struct CopiedInput {
+  std::shared_ptr<env::SpaceCharge> space = std::make_shared<env::SpaceCharge>();
   std::optional<env::FileHandle> handle;
-  std::shared_ptr<env::SpaceCharge> space;
 };
 
-/// Opens the file when it is first read, because a load may have more files than descriptors.
-load::ByteSource bytes_at(std::string path, std::shared_ptr<OpenFile> copy) {
-  auto file = copy != nullptr ? std::move(copy) : std::make_shared<OpenFile>();
-  return [path = std::move(path), file = std::move(file), offset = std::uint64_t{0}](
+load::ByteSource bytes_of_copy(std::shared_ptr<CopiedInput> copy) {
+  return [copy = std::move(copy), offset = std::uint64_t{0}](
              char* out, std::size_t size) mutable -> Result<std::size_t> {
-    if (!file->handle) {
-      BRAID_ASSIGN(file->handle, env::FileHandle::open(path));
-    }
-    BRAID_ASSIGN(const std::string bytes, file->handle->read_at(offset, size));
+    BRAID_ASSIGN(const std::string bytes, copy->handle->read_at(offset, size));
     offset += bytes.size();
     return bytes.copy(out, size);
   };
@@ -319,24 +326,24 @@ Result<SchemaProposal> infer_plan(std::size_t count, const SourceOpener& open,
 }
 
 Result<SourceOpener> rereadable(std::vector<LoadSource> sources) {
-  std::vector<std::shared_ptr<OpenFile>> copies(sources.size());
+  std::vector<std::shared_ptr<CopiedInput>> copies(sources.size());
   for (std::size_t i = 0; i < sources.size(); ++i) {
     LoadSource& source = sources[i];
     if (!source.read)
       return Error(ErrorCode::bad_request, "the source has no read function")
           .with("file", source.name);
     if (!source.path.empty()) continue;
-    OpenFile& copy = *(copies[i] = std::make_shared<OpenFile>());
-    copy.space = std::make_shared<env::SpaceCharge>();
+    CopiedInput& copy = *(copies[i] = std::make_shared<CopiedInput>());
     BRAID_ASSIGN(copy.handle, env::Spool::copy_to_file(std::exchange(source.read, {}), copy.space));
     source.path = copy.handle->path();
   }
-  return SourceOpener(
-      [sources = std::move(sources), copies = std::move(copies)](std::size_t index) {
-        const LoadSource& source = sources[index];
-        return LoadSource{source.name, bytes_at(source.path, copies[index]), source.options,
-                          source.path};
-      });
+  return SourceOpener([sources = std::move(sources),
+                       copies = std::move(copies)](std::size_t index) {
+    const LoadSource& source = sources[index];
+    return LoadSource{source.name,
+                      copies[index] ? bytes_of_copy(copies[index]) : env::file_reader(source.path),
+                      source.options, source.path};
+  });
 }
 
 }  // namespace braid::tabular::infer

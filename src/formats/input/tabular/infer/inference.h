@@ -29,6 +29,8 @@ struct StoredTypes {
   void limit(std::uint64_t bytes_max);
 
   std::map<std::string, StoredType> by_label;
+  /// Empty for a typed graph.
+  std::vector<std::string> edge_types;
 };
 
 struct Context {

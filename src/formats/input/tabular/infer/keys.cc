@@ -70,6 +70,10 @@ int key_name_rank(const TypeSurvey& type, const HeaderField& field) {
   return is_one_of(key, {"name", "email", "title", "url"}) ? 1 : 0;
 }
 
+bool names_period(std::string_view key) {
+  return is_one_of(key, {"season", "year", "quarter", "month", "week", "day", "date", "period"});
+}
+
 bool may_hold_ids(const ColumnSurvey& column) {
   const columnar::PropertyType held = column.profile.type();
   // In pandas, integers become floats when one of them is missing.
@@ -93,6 +97,14 @@ bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column) {
   const columnar::PropertyType held = column.profile.type();
   return may_hold_ids(column) || (held.shape == columnar::Shape::scalar &&
                                   held.kind == columnar::ScalarKind::date && !type.has_records);
+}
+
+const ColumnSurvey* later_id_of(const TypeSurvey& type) {
+  const auto found = std::ranges::find_if(type.columns, [&](const ColumnSurvey& column) {
+    return column.field.key.ends_with("id") && is_id_name(column.field.name) &&
+           can_be_key(type, column);
+  });
+  return found == type.columns.end() || found == type.columns.begin() ? nullptr : &*found;
 }
 
 bool is_time_series(const Survey& survey, const TypeSurvey& type, const ColumnSurvey& time) {

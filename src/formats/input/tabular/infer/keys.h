@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string_view>
 #include <vector>
 
 #include "formats/input/tabular/infer/survey.h"
@@ -16,11 +17,15 @@ inline constexpr int kCertainKeyRank = 3;
 
 /// How strongly a column's name suggests that it is the key of the type; 0 if it does not.
 int key_name_rank(const TypeSurvey& type, const HeaderField& field);
+/// Whether a column's match_key() is like "season", whether its values are 2025 or "2025/26".
+bool names_period(std::string_view key);
 /// Whether the values are text or integers.
 bool may_hold_ids(const ColumnSurvey& column);
 /// Whether it holds the row numbers that are left in a filtered data frame.
 bool is_frame_index(const ColumnSurvey& column);
 bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column);
+/// A unique column that is named like an id and is not the first, such as `placeid`. May be null.
+const ColumnSurvey* later_id_of(const TypeSurvey& type);
 /// Whether all other columns are measures, so that no second row can be expected for a time.
 bool is_time_series(const Survey& survey, const TypeSurvey& type, const ColumnSurvey& time);
 void choose_key(const Survey& survey, TypeSurvey& type);

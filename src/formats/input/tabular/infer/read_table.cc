@@ -313,9 +313,12 @@ class InputSurveyor {
     if (plan_ != nullptr) type.plan = plan_;
     if (is_new) {
       for (const Tuple& tuple : survey_.revisions.tuples[types.size() - 1]) type.tuples[tuple];
-      // The likeliest one, which may save reading the files again.
-      if (header_.fields.size() > 2 && header_.find("id") == kNoColumn)
+      // The likeliest ones, which may save reading the files again.
+      if (header_.fields.size() > 2 && header_.find("id") == kNoColumn) {
         type.tuples[is_edge ? Tuple() : Tuple{0, 1}];
+        if (!is_edge && names_period(header_.fields[2].key))
+          type.tuples.insert({{{0, 2}, {}}, {{0, 1, 2}, {}}});
+      }
     }
     type.has_records = type.has_records || has_records_;
     if (header_.id != kNoColumn) type.spaces.emplace(header_.space_of(header_.id));

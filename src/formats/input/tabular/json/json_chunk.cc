@@ -45,6 +45,11 @@ class JsonChunk final : public Chunk {
       Cell& cell = row.cells[column];
       cell.kind = token.kind == Kind::null ? Cell::Kind::kNull : Cell::Kind::kJson;
       cell.text = cursor.raw(token);
+      if (values_.is_extended_json && (token.kind == Kind::object || token.kind == Kind::array)) {
+        const Status read = read_extended_cell(cell);
+        if (!read && !row.fault)
+          row.fault = read.error().with("file", file_).with("line", row.line);
+      }
       if (token.kind != Kind::string) continue;
       cell.kind = Cell::Kind::kString;
       if (token.escaped) cursor.string(token, unescaped_[column]);

@@ -12,6 +12,7 @@
 #include "base/util/line_ends.h"
 #include "base/util/quoting.h"
 #include "base/util/similar_name.h"
+#include "base/util/utf8.h"
 #include "base/value/json_text.h"
 #include "formats/input/row_elements.h"
 #include "formats/input/tabular/encoding.h"
@@ -174,8 +175,9 @@ class JsonSource final : public TableSource {
   }
 
   Result<bool> skip_to_object() {
-    BRAID_TRY(fill(kUtf8Bom.size()));
-    if (byte_ == 0 && window().starts_with(kUtf8Bom)) consume(kUtf8Bom.size());
+    BRAID_TRY(fill(base::kByteOrderMark.size()));
+    if (byte_ == 0 && window().starts_with(base::kByteOrderMark))
+      consume(base::kByteOrderMark.size());
     for (;;) {
       BRAID_TRY(skip_space());
       if (closers_.empty() && window().empty()) {
@@ -278,7 +280,7 @@ class JsonSource final : public TableSource {
 class FirstObject {
  public:
   explicit FirstObject(std::string_view text) {
-    if (text.starts_with(kUtf8Bom)) text.remove_prefix(kUtf8Bom.size());
+    text = base::without_mark(text);
     is_in_array_ = text.find('[') < text.find('{');
     text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n["), text.size()));
     is_cut_ = text.empty();
@@ -416,7 +418,7 @@ class FirstObject {
 
 /// Whether the text is one object, or the beginning of one.
 bool is_single_object(std::string_view text) {
-  if (text.starts_with(kUtf8Bom)) text.remove_prefix(kUtf8Bom.size());
+  text = base::without_mark(text);
   text.remove_prefix(std::min(text.find_first_not_of(kJsonSpace), text.size()));
   if (!text.starts_with('{')) return false;
   columnar::JsonFrame frame;
@@ -486,21 +488,33 @@ Result<std::unique_ptr<TableSet>> open_json_object(Input& input, bool may_be_gra
   return std::unique_ptr<TableSet>(std::make_unique<JsonTables>(input, text, members.tables));
 }
 
+/// Returns a number of bytes that includes the first object, unless that is very large.
+Result<std::size_t> fill_first_object(Lookahead& head) {
+  constexpr std::size_t kExaminedBytesMax = std::size_t{1} << 20U;
+  for (std::size_t size = 16;; size *= 4) {
+    BRAID_TRY(head.fill(size));
+    if (size == kExaminedBytesMax || head.text().size() < size ||
+        !FirstObject(head.text().substr(0, size)).is_cut())
+      return size;
+  }
+}
+
 }  // namespace
+
+Result<bool> begins_with_record(Input input) {
+  Lookahead head(std::move(input.bytes));
+  BRAID_ASSIGN(const std::size_t size, fill_first_object(head));
+  const FirstObject first(head.text().substr(0, size));
+  return input.options.json_rows.empty() && !first.is_apoc_wrapper() && !first.is_apoc() &&
+         first.is_record(input);
+}
 
 Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
   if (!input.options.json_rows.empty())
     return OpenedInput{.table =
                            std::make_unique<JsonSource>(std::move(input), JsonShape::kFlat, false)};
-  constexpr std::size_t kExaminedBytesMax = std::size_t{1} << 20U;
   Lookahead head(std::move(input.bytes));
-  std::size_t size = 16;
-  for (;; size *= 4) {
-    BRAID_TRY(head.fill(size));
-    if (size == kExaminedBytesMax || head.text().size() < size ||
-        !FirstObject(head.text().substr(0, size)).is_cut())
-      break;
-  }
+  BRAID_ASSIGN(const std::size_t size, fill_first_object(head));
   const FirstObject first(head.text().substr(0, size));
   const bool is_wrapped = first.is_apoc_wrapper();
   const bool is_apoc = is_wrapped || first.is_apoc();

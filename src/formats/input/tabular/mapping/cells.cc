@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/input/tabular/mapping/cells.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "base/util/ascii.h"
 #include "base/util/quoting.h"
 #include "base/util/references.h"
 #include "base/util/utf8.h"
+#include "base/value/document_text.h"
 #include "base/value/value_text.h"
+#include "formats/input/document_reader.h"
 
 namespace braid::tabular {
 
@@ -28,6 +29,21 @@ std::string_view cell_id(const Cell& cell, std::string& buffer) {
   std::string_view number = base::trim_blanks(text);
   if (number.ends_with(".0")) number.remove_suffix(2);
   return is_plain_integer(number) ? number : text;
+}
+
+Status read_extended_cell(Cell& cell) {
+  if (cell.kind == Cell::Kind::kJson && cell.text.empty()) cell.kind = Cell::Kind::kAbsent;
+  if (!cell.text.starts_with('"') && cell.text.find("\"$") == std::string_view::npos) return Unit{};
+  columnar::JsonCursor cursor(cell.text);
+  columnar::JsonToken token;
+  Value document;
+  if (!cursor.value(token) || load::read_document(cursor, token, document) ||
+      cursor.position() != cell.text.size())
+    return Error(ErrorCode::parse_error, "the value is not valid JSON");
+  BRAID_ASSIGN(cell.value, columnar::from_extended_json(document));
+  cell.kind = Cell::Kind::kValue;
+  cell.text = {};
+  return Unit{};
 }
 
 std::string excerpt_of(std::string_view text) { return base::excerpt(text); }

@@ -17,6 +17,8 @@ namespace braid::tabular {
 std::string_view cell_text(const Cell& cell, std::string& buffer);
 /// The same for an id, without the blanks around an unquoted integer or the ".0" after it.
 std::string_view cell_id(const Cell& cell, std::string& buffer);
+/// Makes a value of each cell that plain JSON would misread. Numbers keep their digits.
+Status read_extended_cell(Cell& cell);
 /// At most 80 characters, without control characters.
 std::string excerpt_of(std::string_view text);
 

@@ -426,6 +426,10 @@ std::vector<std::string> InputPlan::tables_of(const std::string& file,
   return names;
 }
 
+bool InputPlan::describes(const std::string& file, const InputOptions& options) const {
+  return declaration_for(*this, file, options) != nullptr;
+}
+
 bool InputPlan::knows(const std::string& table) const {
   return declaration_for(*this, table, {}) != nullptr ||
          (!graph->is_schemaless() && !types_of_file(*graph, table).empty());

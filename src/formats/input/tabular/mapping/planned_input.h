@@ -27,6 +27,8 @@ struct InputPlan {
   bool add_reading(Input& input) const;
   /// The tables of this file that earlier loads have selected. Empty if they have read all.
   std::vector<std::string> tables_of(const std::string& file, const InputOptions& options) const;
+  /// Whether one of the declarations applies to this table.
+  bool describes(const std::string& file, const InputOptions& options) const;
   /// Whether the graph has a type for a table of this name.
   bool knows(const std::string& table) const;
   /// Adds those that name the type and the columns. Returns the declaration, or null if none

@@ -27,9 +27,6 @@
 namespace braid::tabular {
 namespace {
 
-/// The Python package uses this name to find out whether the rows name their own types.
-constexpr std::string_view kUnnamedInput = "<unnamed>";
-
 class SchemalessMapper final : public InputMapper {
  public:
   SchemalessMapper(const schema::Schema& schema, IdPrefixTest has_ids, KnownValues known)
@@ -284,7 +281,7 @@ class SchemalessMapper final : public InputMapper {
     if (table.id == kNoColumn && schema::find_clause(plan_, "column", "id") == nullptr)
       table.id = header.find("id");
     if (!options_.type.empty() || header.has_row_types() || header.fields.empty()) return Unit{};
-    if (file_ == kUnnamedInput) return missing_type_error();
+    if (is_placeholder_name(file_)) return missing_type_error();
     if (is_generic_file_name(file_) && header.find("type") != kNoColumn &&
         header.find_type_columns())
       return Unit{};

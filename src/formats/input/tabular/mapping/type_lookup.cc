@@ -61,6 +61,7 @@ NamedTypes find_types(const schema::Schema& schema, std::string_view name) {
 }
 
 NamedTypes types_of_file(const schema::Schema& schema, std::string_view path) {
+  if (is_placeholder_name(path)) return {};
   const std::vector<std::string> all = file_words(path);
   const std::span<const std::string> words = all;
   NamedTypes found = find_types(schema, file_stem(path));

@@ -2,8 +2,6 @@
 // Reads the tables of an SQLite database (docs/inputs/sqlite.md).
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/encoding.h"

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "base/util/ascii.h"
+#include "base/util/utf8.h"
 #include "formats/input/tabular/arrow/scalars.h"
 
 namespace braid::tabular::xlsx {
@@ -47,8 +48,7 @@ FormatSection first_section(std::string_view code) {
       out.pattern += take(1, 0);
     } else if (c == '_' || c == '*') {  // spacing, with the width of the next character
       take(1, 0);
-      while (!code.empty() && (static_cast<unsigned char>(code.front()) & 0xC0U) == 0x80U)
-        take(1, 0);
+      while (!code.empty() && !base::starts_character(code.front())) take(1, 0);
     } else if (c == '[') {
       const std::string_view inner = take(code.find(']'), 1);
       out.has_elapsed_time |= base::is_one_of(inner, {"h", "hh", "m", "mm", "s", "ss"});

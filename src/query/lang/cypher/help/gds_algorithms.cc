@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes the procedures gds.ALGORITHM.MODE, from a row for each algorithm and one for each mode.
-#include <string>
 
 #include <fmt/format.h>
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/lang/sparql/rdf/mapping.h"
 
-#include <algorithm>
 #include <unordered_set>
 
 #include <fmt/format.h>
@@ -78,14 +77,21 @@ Status Mapping::check_all_in_quads(const Term* graph, datum::Budget& budget) con
 
 Status Mapping::remove_edges(const NodeName& node, const std::vector<Statement>& removed,
                              table::MutationBuilder& builder) const {
+  return edges_for(node, removed, [&](const schema::EdgeType& type, const table::RowImage& edge) {
+    return builder.remove(type.id, edge.id);
+  });
+}
+
+Status Mapping::edges_for(const NodeName& node, const std::vector<Statement>& quads,
+                          const EdgeSink& sink) const {
   std::unordered_set<std::string> lines;
-  for (const Statement& statement : removed) {
+  for (const Statement& statement : quads) {
     if (!statement.object.is_literal()) lines.insert(quad_line(statement));
   }
   if (lines.empty()) return Unit{};
   const auto visit = [&](const schema::EdgeType& type, const table::RowImage& edge) {
     return edge_quad(type, edge, [&](const Statement& statement) -> Status {
-      return lines.contains(quad_line(statement)) ? builder.remove(type.id, edge.id) : Unit{};
+      return lines.contains(quad_line(statement)) ? sink(type, edge) : Unit{};
     });
   };
   return edges_of(node, state::Direction::kOut, nullptr, visit);

@@ -23,7 +23,7 @@ struct NodeName {
 struct SubjectChange {
   std::vector<Statement> removed;
   std::vector<Statement> added;
-  /// Stored literals that the request has inserted again. Only a merge rule GREATEST needs them.
+  /// Stored quads that the request has inserted again.
   std::vector<Statement> restated;
 
   /// The properties of all literals. `name_of` gives the property of a predicate.
@@ -47,6 +47,8 @@ class Mapping {
 
   /// The node that a term would name. It may not exist.
   virtual std::optional<NodeName> node_of(const Term& term) const = 0;
+  /// The property, label or edge type that a predicate or class would name.
+  virtual std::string name_of(const Term& term) const = 0;
   /// These may give a quad more than once.
   virtual Status node_quads(const schema::NodeType& type, const table::RowImage& row,
                             const StatementSink& sink) const = 0;
@@ -68,6 +70,9 @@ class Mapping {
   /// The node's edges of all types. `reads`, if given, records what was read.
   Status edges_of(const NodeName& node, state::Direction direction, table::MutationBuilder* reads,
                   const EdgeSink& sink) const;
+  /// The node's edges that stand for one of the quads.
+  Status edges_for(const NodeName& node, const std::vector<Statement>& quads,
+                   const EdgeSink& sink) const;
   /// `unsupported` if the graph has an edge with properties, or a Blob property. Null stands for
   /// the default graph.
   Status check_all_in_quads(const Term* graph, datum::Budget& budget) const;
@@ -84,6 +89,8 @@ class Mapping {
   const table::Image& image_;
 };
 
+/// The property of a schemaless edge that names its graph.
+inline constexpr std::string_view kGraphProperty = "__rdf_graph";
 /// The label of the nodes that record named graphs.
 inline constexpr std::string_view kGraphLabel = "__RdfGraph";
 /// `type_error`, with the quad as detail `triple`.

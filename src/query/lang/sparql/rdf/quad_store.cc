@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "query/lang/sparql/rdf/quad_uses.h"
 #include "storage/schema/schemaless.h"
 
 namespace braid::rdf {
@@ -29,13 +30,36 @@ Result<bool> QuadStore::has_graph(std::uint32_t graph) {
   return stored_.has_graph(graph);
 }
 
-Status QuadStore::note_restated(const IdQuad& quad, const Statement& terms) {
+Status QuadStore::note_restated(const IdQuad& quad) {
   constexpr std::uint64_t kRestatedBytes = 128;
-  if (!terms.object.is_literal()) return Unit{};
-  const auto node = mapping_->node_of(terms.subject);
-  if (!node || !mapping_->image().notes_assignments(*node->type) || !restated_.insert(quad).second)
-    return Unit{};
-  return memory_.grow(kRestatedBytes);
+  return restated_.insert(quad).second ? memory_.grow(kRestatedBytes) : Unit{};
+}
+
+void QuadStore::note_match(const IdQuad& pattern) {
+  // Beyond so many, only the predicates count.
+  constexpr std::size_t kMatchesMax = 4'096;
+  if (!mapping_->image().has_branches()) return;
+  const bool is_exact = matched_.size() < kMatchesMax;
+  matched_.insert({is_exact ? pattern[0] : 0, pattern[1], is_exact ? pattern[2] : 0, 0});
+}
+
+void QuadStore::note_computed(const IdQuad& quad, bool is_tested) {
+  if (const auto other = mounts_.find(quad[3]); other != mounts_.end())
+    return other->second->note_computed(quad_in(*other->second, quad, kDefaultGraphId), is_tested);
+  computed_[{quad[0], quad[1]}] |= is_tested;
+}
+
+void QuadStore::record_reads() {
+  const auto term = [this](std::uint32_t id) { return id == 0 ? nullptr : &stored_.term(id); };
+  for (const IdQuad& pattern : matched_) {
+    const auto computed = computed_.find({pattern[0], pattern[1]});
+    record_match(*mapping_, {term(pattern[0]), term(pattern[1]), term(pattern[2])},
+                 computed == computed_.end() || computed->second || pattern[2] != 0,
+                 builder_->uses());
+  }
+  for (const auto& [cell, is_tested] : computed_)
+    record_computed(*mapping_, stored_.term(cell.first), stored_.term(cell.second),
+                    builder_->uses());
 }
 
 Status QuadStore::set_present(const IdQuad& quad, bool is_present) {
@@ -45,7 +69,7 @@ Status QuadStore::set_present(const IdQuad& quad, bool is_present) {
   BRAID_TRY(budget_.step());
   BRAID_TRY(stored_.account());
   BRAID_ASSIGN(const bool is_stored, stored_.contains(quad));
-  if (is_stored && is_present) BRAID_TRY(note_restated(quad, terms));
+  if (is_stored && is_present) BRAID_TRY(note_restated(quad));
   const std::size_t changes = removed_.size() + added_[0]->size();
   if (is_stored && is_present) removed_.erase(quad);
   if (is_stored && !is_present) removed_.insert(quad);
@@ -151,14 +175,17 @@ Status QuadStore::write_rows() {
   for (const IdQuad& quad : *added_[0])
     changes[quad[0]].added.push_back(stored_.statement_of(quad));
   for (const IdQuad& quad : restated_) {
-    if (const auto change = changes.find(quad[0]); change != changes.end())
-      change->second.restated.push_back(stored_.statement_of(quad));
+    if (!removed_.contains(quad)) changes[quad[0]].restated.push_back(stored_.statement_of(quad));
   }
+  record_reads();
   for (const auto& [subject, change] : changes) {
-    BRAID_TRY(budget_.step(change.added.size() + change.removed.size()));
+    BRAID_TRY(budget_.step(change.added.size() + change.removed.size() + change.restated.size()));
     const auto node = mapping_->node_of(stored_.term(subject));
     if (!node) return Error(ErrorCode::type_error, "a literal cannot be the subject of a triple");
-    BRAID_TRY(mapping_->apply(*node, change, *builder_));
+    if (!change.restated.empty())
+      BRAID_TRY(record_restated(*mapping_, *node, change.restated, builder_->uses()));
+    if (!change.added.empty() || !change.removed.empty())
+      BRAID_TRY(mapping_->apply(*node, change, *builder_));
   }
   BRAID_TRY(mapping_->finish(*builder_));
   return write_markers();

@@ -37,6 +37,7 @@ class QuadStore {
       BRAID_ASSIGN(const bool goes_on, match_mounted(pattern, std::cref(visit)));
       if (!goes_on) return Unit{};
     }
+    if (builder_ != nullptr) note_match(pattern);
     const auto unless_removed = [&](const IdQuad& quad) {
       return (!removed_.empty() && removed_.contains(quad)) || visit(quad);
     };
@@ -56,6 +57,9 @@ class QuadStore {
   /// Also creates the quad's graph. `type_error` if the graph cannot store the quad.
   Status insert(IdQuad quad);
   Status erase(IdQuad quad);
+  /// The request has computed the literal of an inserted quad from one that it erases. With
+  /// `is_tested`, a condition may have read that one.
+  void note_computed(const IdQuad& quad, bool is_tested);
   Status create_graph(std::uint32_t graph);
   Status clear_graph(std::uint32_t graph);
   Status drop_graph(std::uint32_t graph);
@@ -93,7 +97,9 @@ class QuadStore {
   using Added = std::set<IdQuad, QuadOrder>;
   const Added& added_in(std::size_t order);
   Status set_present(const IdQuad& quad, bool is_present);
-  Status note_restated(const IdQuad& quad, const Statement& terms);
+  Status note_restated(const IdQuad& quad);
+  void note_match(const IdQuad& pattern);
+  void record_reads();
   Status write_markers();
 
   std::unique_ptr<Mapping> mapping_;
@@ -107,6 +113,10 @@ class QuadStore {
   std::set<IdQuad> removed_;
   /// For SubjectChange::restated.
   std::set<IdQuad> restated_;
+  /// The patterns that the request has matched, without their graphs.
+  std::set<IdQuad> matched_;
+  /// The arguments of note_computed(), by subject and predicate.
+  std::map<std::pair<std::uint32_t, std::uint32_t>, bool> computed_;
   /// Whether each created or dropped graph exists now.
   std::map<std::uint32_t, bool> graphs_;
   std::map<std::uint32_t, QuadStore*> mounts_;

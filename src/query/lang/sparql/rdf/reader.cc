@@ -166,9 +166,8 @@ class DocumentReader {
 
   Error located(const Error& error) const {
     const std::string_view before = text_.substr(0, std::max<std::size_t>(next_, 1) - 1);
-    const auto column = std::ranges::count_if(before.substr(before.rfind('\n') + 1), [](char c) {
-      return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U;
-    });
+    const auto column =
+        std::ranges::count_if(before.substr(before.rfind('\n') + 1), base::starts_character);
     return error.with("line", static_cast<std::uint64_t>(std::ranges::count(before, '\n') + 1))
         .with("column", static_cast<std::uint64_t>(column + 1));
   }
@@ -200,7 +199,7 @@ bool has_numbered_label(std::string_view text, std::string_view start) {
 }  // namespace
 
 Status read_document(std::string_view text, const ReadOptions& options, const StatementSink& sink) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  text = base::without_mark(text);
   // In these syntaxes serd renames _:b1 to _:B1, which could merge two nodes.
   if ((options.syntax == RdfSyntax::kTurtle || options.syntax == RdfSyntax::kTrig) &&
       has_numbered_label(text, "_:B") && has_numbered_label(text, "_:b")) {

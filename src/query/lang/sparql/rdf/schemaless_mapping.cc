@@ -14,7 +14,6 @@
 namespace braid::rdf {
 namespace {
 
-constexpr std::string_view kGraphProperty = "__rdf_graph";
 constexpr std::string_view kGraphMarkerPrefix = "__rdf_graph:";
 
 Term term_of_id(std::string_view id) {
@@ -88,6 +87,8 @@ Value::Object changed_properties(const Value& before, const SubjectChange& chang
 class SchemalessMapping final : public Mapping {
  public:
   using Mapping::Mapping;
+
+  std::string name_of(const Term& term) const override { return name_of_term(term); }
 
   std::optional<NodeName> node_of(const Term& term) const override {
     if (term.is_literal() || (term.is_iri() && !is_valid_iri(term.value))) return std::nullopt;

@@ -48,6 +48,10 @@ class TypedMapping final : public Mapping {
   TypedMapping(const table::Image& rows, JsonReader read_json)
       : Mapping(rows), schema_(rows.schema()), read_json_(read_json) {}
 
+  std::string name_of(const Term& term) const override {
+    return std::string(name_in(kSchemaNamespace, term));
+  }
+
   std::optional<NodeName> node_of(const Term& term) const override {
     const std::string_view name = name_in(kNodeNamespace, term);
     const std::size_t colon = name.find(':');

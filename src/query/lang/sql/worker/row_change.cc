@@ -59,6 +59,27 @@ bool has_star(const db::ParsedExpression& expression) {
   return found;
 }
 
+/// Whether the expression may read a column with this name, other than in a subquery's own scan.
+/// With `but_in_sums`, a term of a sum or difference does not count.
+bool mentions(const db::ParsedExpression& expression, const std::string& name, bool but_in_sums) {
+  const db::ExpressionClass kind = expression.GetExpressionClass();
+  if (kind == db::ExpressionClass::SUBQUERY) return expression.ToString().find(name) != name.npos;
+  if (kind == db::ExpressionClass::COLUMN_REF)
+    return !but_in_sums &&
+           base::same_name(expression.Cast<db::ColumnRefExpression>().GetColumnName(), name);
+  const std::string function = kind == db::ExpressionClass::FUNCTION
+                                   ? expression.Cast<db::FunctionExpression>().function_name
+                                   : "";
+  const bool is_sum = function == "+" || function == "-" ||
+                      expression.type == db::ExpressionType::OPERATOR_COALESCE;
+  bool found = false;
+  db::ParsedExpressionIterator::EnumerateChildren(
+      expression, [&](const db::ParsedExpression& child) {
+        found = found || mentions(child, name, but_in_sums && is_sum);
+      });
+  return found;
+}
+
 /// The fields of a target that are translated.
 db::unique_ptr<db::TableRef> known_target(const db::TableRef& any) {
   const auto& target = any.Cast<db::BaseTableRef>();
@@ -114,8 +135,9 @@ class RowChange {
       assign(set.columns[i]);
       check_row_expression(*set.expressions[i]);
       prepare_value(set.expressions[i], columns_.back());
-      select_->select_list.push_back(std::move(set.expressions[i]));
     }
+    describe_relative(set);
+    for (Parsed& value : set.expressions) select_->select_list.push_back(std::move(value));
     set.columns.clear();
     set.expressions.clear();
     return finish("update", update, known);
@@ -141,6 +163,23 @@ class RowChange {
     auto known = db::make_uniq<db::OnConflictInfo>();
     known->action_type = conflict.action_type;
     return known;
+  }
+
+  /// Lists the columns that are set from their own values, and those that are read for no more.
+  void describe_relative(const db::UpdateSetInfo& set) {
+    Value::List relative;
+    Value::List only_relative;
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      const std::string& name = table_.columns[columns_[i]];
+      if (!mentions(*set.expressions[i], name, false)) continue;
+      relative.emplace_back(columns_[i]);
+      bool is_read = select_->where_clause && mentions(*select_->where_clause, name, false);
+      for (std::size_t other = 0; other < columns_.size(); ++other)
+        is_read = is_read || mentions(*set.expressions[other], name, other == i);
+      if (!is_read) only_relative.emplace_back(columns_[i]);
+    }
+    set_field(plan_.header, "relative", std::move(relative));
+    set_field(plan_.header, "only_relative", std::move(only_relative));
   }
 
   /// Tells each value of an INSERT's source its column, where the syntax shows it.

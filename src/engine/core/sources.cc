@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/core/sources.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/util/coding.h"
+#include "base/util/references.h"
+#include "engine/core/graph_calls.h"
+#include "engine/core/merges.h"
+#include "storage/schema/load_declaration.h"
+#include "storage/table/row_hash.h"
+#include "txn/load/refresh.h"
+#include "txn/load/sources.h"
+
+namespace braid::engine {
+namespace {
+
+/// Calls `work(core, schema, sources)`.
+template <class Value, class Work>
+Result<Value> with_sources(const Permit& permit, std::string_view branch, const Work& work) {
+  return permit.run({need::read(branch), need::all_rows()}, [&](GraphCore& core) -> Result<Value> {
+    BRAID_ASSIGN(auto root, core.root());
+    const history::Store store = history::with_budget(core.store(), permit.caller().get());
+    BRAID_ASSIGN(const auto target, merge::head_view(store, std::move(root), branch));
+    BRAID_ASSIGN(const write::Suppliers all, merge::sources_of(store, target));
+    return work(core, target.image.schema(), all);
+  });
+}
+
+/// A source from before format 15 has only the ids of its tables and the hashes of its labels.
+std::vector<std::string> types_of(const write::Supplier& supplier, const schema::Schema& schema,
+                                  std::uint64_t salt) {
+  std::set<std::string> names = supplier.source.types;
+  for (const auto& entry : supplier.columns) {
+    const schema::RecordType* const type = table::type_of(schema, entry.first.table);
+    if (!supplier.source.name.empty() || type == nullptr) continue;
+    if (!type->is_schemaless) names.insert(type->name);
+    for (const schema::NamedDeclaration& plan : schema::plan_of(schema)) {
+      if (table::row_mark_hash(salt, plan.labels.front()) == entry.first.label)
+        names.insert(plan.labels.front());
+    }
+  }
+  return {names.begin(), names.end()};
+}
+
+base::Digest digest_of(const SourceChange& change) {
+  base::ByteWriter out;
+  for (const std::string* const text : {&change.name, &change.location, &change.directory})
+    out.bytes(*text);
+  for (const bool flag : {change.drops, change.resets, change.allows_loss.has_value(),
+                          change.allows_loss.value_or(false)})
+    out.u8(flag ? 1 : 0);
+  for (const auto& [name, value] : change.options) {
+    out.bytes(name);
+    out.bytes(value);
+  }
+  return base::sha256({"source\n", out.view()});
+}
+
+Status apply_change(const SourceChange& change, const GraphCore& core, const std::string& actor,
+                    write::Suppliers& all) {
+  const std::optional<std::uint64_t> id = write::source_named(all, change.name);
+  if (!id) return no_source(change.name);
+  write::Source& source = all.by_id.at(*id).source;
+  if (change.drops) {
+    source.drop();
+    return Unit{};
+  }
+  if (change.location.empty() && source.readings.empty() && !change.options.empty()) {
+    return Error(ErrorCode::bad_request, "a source without a location has no options")
+        .with("remedy", "add <location PATH>"_refs);
+  }
+  source.allows_loss = change.allows_loss.value_or(source.allows_loss);
+  for (write::Reading& reading : source.readings) {
+    std::erase_if(reading.options, [&](const auto& stored) {
+      return change.resets || std::ranges::count(change.options, stored.first,
+                                                 &SourceOptions::value_type::first) > 0;
+    });
+    reading.options = write::options_for({.readings = {reading}},
+                                         {reading.kind, reading.location, change.options});
+  }
+  if (change.location.empty()) return Unit{};
+  write::Reading moved = write::reading_at(change.location, change.directory, core.folder());
+  if (!source.readings.empty() && !source.readings.front().is_frame())
+    moved.options = source.readings.front().options;
+  moved.options =
+      write::options_for({.readings = {moved}}, {moved.kind, moved.location, change.options});
+  write::update_source(all, *id,
+                       {.name = change.name,
+                        .readings = {std::move(moved)},
+                        .principals = {commit::principal_of(core.store().graph, actor)},
+                        .types = source.types,
+                        .header = source.header,
+                        .has_one_type = source.has_one_type},
+                       /*is_whole=*/true);
+  return Unit{};
+}
+
+}  // namespace
+
+Error no_source(std::string_view name) {
+  return Error(ErrorCode::not_found, fmt::format(R"(the branch has no source "{}")", name))
+      .with("source", std::string(name))
+      .with("remedy", "\"<@source list>\" shows the names"_refs);
+}
+
+Result<std::vector<SourceInfo>> list_sources(const Graph& graph, std::string_view branch,
+                                             const std::string& actor) {
+  const Permit permit(graph);
+  WriteOptions who;
+  who.actor = actor;
+  const auto list = [&](const GraphCore& core, const schema::Schema& schema,
+                        const write::Suppliers& all) {
+    const std::string principal =
+        commit::principal_of(core.store().graph, (*permit.options(who)).actor);
+    std::vector<SourceInfo> infos;
+    for (const auto& [id, supplier] : all.by_id) {
+      const write::Source& source = supplier.source;
+      if (source.is_dropped) continue;
+      SourceInfo info{write::name_of(id, supplier),
+                      {},
+                      types_of(supplier, schema, table::content_hash_salt(core.store().graph)),
+                      supplier.rows,
+                      source.allows_loss,
+                      source.principals.contains(principal)};
+      for (const write::Reading& reading : source.readings) {
+        const bool is_file = !reading.is_frame();
+        info.inputs.push_back({is_file ? reading.location : "",
+                               is_file ? write::path_of(reading, core.folder()) : "",
+                               reading.options});
+      }
+      infos.push_back(std::move(info));
+    }
+    std::ranges::sort(infos, {}, &SourceInfo::name);
+    return infos;
+  };
+  return with_sources<std::vector<SourceInfo>>(permit, branch, list);
+}
+
+Result<std::vector<InputOrigin>> stored_origins(const Graph& graph, std::string_view branch,
+                                                const std::vector<RefreshedInput>& inputs) {
+  const auto complete = [&](const GraphCore& core, const schema::Schema& /*schema*/,
+                            const write::Suppliers& all) {
+    const auto find = [&](const write::StatedInput& stated) {
+      return write::find_source(all, {stated.source, {stated.reading}}, /*is_refresh=*/true);
+    };
+    std::vector<InputOrigin> origins;
+    for (const auto& [input, previous] : inputs) {
+      InputOrigin& origin = origins.emplace_back(input.options->origin.value_or(InputOrigin()));
+      const write::StatedInput stated = write::stated_input(input, core.folder());
+      std::optional<std::uint64_t> id = find(stated);
+      if (!id && previous && origin.source.empty()) {
+        id = find(write::stated_input(*previous, core.folder()));
+        if (id) origin.source = write::name_of(*id, all.by_id.at(*id));
+      }
+      if (!id) continue;
+      write::Reading reading = stated.reading;
+      reading.options = origin.options;
+      origin.options = write::options_for(all.by_id.at(*id).source, reading);
+    }
+    return origins;
+  };
+  return with_sources<std::vector<InputOrigin>>(Permit(graph), branch, complete);
+}
+
+Result<Receipt> change_source(Graph& graph, const SourceChange& change,
+                              const WriteOptions& options) {
+  const Permit permit(graph);
+  const auto work = [&](GraphCore& core) -> Result<Receipt> {
+    BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+    const LoadOptions own{*permit.options(options)};
+    const ProgressFunction no_stages;
+    const env::Lock no_cleanup_or_refresh(core.pin_mutex());
+    merge::Refresh refresh(*writer, core.revision_mutex(), own, no_stages);
+    const auto run = [&]() -> Result<MergeResult> {
+      BRAID_ASSIGN(auto answer, refresh.answer(digest_of(change)));
+      if (answer) return *std::move(answer);
+      BRAID_TRY(refresh.prepare(change.name, [&](write::Suppliers& all) {
+        return apply_change(change, core, own.actor, all);
+      }));
+      return run_merge(core, own.branch, [&](const write::Writer&, merge::RevisionLock& lock) {
+        return refresh.commit(own.branch, lock);
+      });
+    };
+    const Result<MergeResult> result = run();
+    static_cast<void>(refresh.release().ok());  // the next refresh repeats it
+    BRAID_TRY(result);
+    return result->receipt.value_or(Receipt());
+  };
+  return permit.run(
+      {need::change(options.branch, "load"), need::read(options.branch), need::all_rows()}, work);
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/load/planned_load.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/schema/parser.h"
+#include "txn/load/planned_facts.h"
+#include "txn/load/refresh_load.h"
+#include "txn/write/writer.h"
+
+namespace braid::write {
+
+Status read_plan(const LoadOptions& options, const schema::Schema& schema, PlannedRows& rows) {
+  if (!options.plan.empty()) {
+    BRAID_ASSIGN(const schema::Document given, schema::parse(options.plan));
+    if (!given.declarations.empty() ||
+        !std::ranges::all_of(given.named, &schema::NamedDeclaration::is_plan))
+      return Error(ErrorCode::bad_request, "a plan has only load declarations")
+          .with("field", "plan");
+    rows.given = given.named;
+  }
+  return rows.follow(schema);
+}
+
+Status PlannedAttempts::identify(const table::Image& image) {
+  BRAID_TRY(settle_directions(rows_, image));
+  if (rows_.refresh != nullptr) {
+    BRAID_TRY(match_rows(rows_, image));
+    BRAID_TRY(rows_.refresh->leave_out_erased(rows_, image));
+    if (rows_.rows.has_unknown_endpoints()) return Unit{};
+    // The rows are checked next, which needs their endpoints.
+    BRAID_TRY(rows_.refresh->survey(rows_, image));
+    return rows_.refresh->borrow_endpoints(rows_, image);
+  }
+  if (!rows_.plan.empty() || !rows_.tables.empty()) BRAID_TRY(warn_of_unplanned(rows_, image));
+  return is_active() ? match_rows(rows_, image) : Unit{};
+}
+
+Status PlannedAttempts::drop_derived() {
+  const std::shared_ptr<table::DerivedEdges> earlier = std::exchange(derived_, nullptr);
+  if (earlier == nullptr || earlier->first_ordinal >= rows_.rows.size()) return Unit{};
+  std::vector<bool> is_derived(earlier->first_ordinal);
+  is_derived.resize(rows_.rows.size(), true);
+  return rows_.rows.remove(is_derived);
+}
+
+Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive(
+    const table::Image& image) {
+  if (rows_.refresh != nullptr) return derive_for_refresh(image);
+  if (rows_.first_created)
+    return std::make_shared<const table::DerivedEdges>(table::DerivedEdges{*rows_.first_created});
+  if (std::exchange(is_repeated_, true) && !rows_.tables.empty()) {
+    BRAID_TRY(drop_derived());
+    BRAID_TRY(rows_.follow(image.schema()));
+    BRAID_TRY(apply_keys(rows_, image));
+    BRAID_TRY(match_rows(rows_, image));
+  }
+  reads_ = {};
+  if (is_active()) {
+    derived_ = std::make_shared<table::DerivedEdges>();
+    BRAID_TRY(add_reference_edges(rows_, image, *derived_, reads_));
+  }
+  return std::shared_ptr<const table::DerivedEdges>(derived_);
+}
+
+// Nothing else writes to the source branch, so a second attempt has the same rows.
+Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive_for_refresh(
+    const table::Image& image) {
+  if (!std::exchange(is_repeated_, true)) {
+    BRAID_TRY(rows_.refresh->survey(rows_, image));
+    derived_ = std::make_shared<table::DerivedEdges>();
+    if (is_active()) BRAID_TRY(add_reference_edges(rows_, image, *derived_, reads_));
+    BRAID_TRY(rows_.refresh->borrow_endpoints(rows_, image));
+  }
+  return std::shared_ptr<const table::DerivedEdges>(derived_);
+}
+
+Status PlannedAttempts::store(const Writer& writer, const table::Image& image,
+                              const LoadSchema* grown, commit::PreparedChange& change) const {
+  if (!reads_.predicates.empty() || (derived_ != nullptr && !derived_->removed.empty()))
+    change.reliance = commit::Reliance::kAnyRow;
+  const bool adds_nothing =
+      rows_.given.empty() && rows_.new_units.empty() && rows_.changed_directions.empty();
+  if (grown == nullptr && (adds_nothing || image.is_restricted())) return Unit{};
+  BRAID_ASSIGN(const auto root, writer.root());
+  if (grown != nullptr &&
+      (!grown->has_free_ids(*root) || !root->catalogs->has(change.token.catalog)))
+    return overtaken_load_schema();
+  if (!root->catalogs->has(change.token.catalog)) return Unit{};  // the commit will fail
+  const schema::Catalog& previous = *root->catalogs->at(change.token.catalog)->catalog;
+  const schema::Catalog& types = grown != nullptr ? *grown->catalog() : previous;
+  const schema::NamedList& stored = types.schema().document().named;
+  BRAID_ASSIGN(schema::NamedList all, schema::with_plan(stored, rows_.given));
+  BRAID_ASSIGN(all, with_facts(std::move(all), rows_));
+  if (grown == nullptr && all == stored) return Unit{};
+  BRAID_ASSIGN(const schema::Catalog next,
+               types.with_named(all, std::max(types.next_id(), root->catalogs->next_id())));
+  change.newest_catalog = root->catalogs->newest();
+  return set_catalog(change, next, previous);
+}
+
+}  // namespace braid::write

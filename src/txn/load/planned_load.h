@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the steps of planned_rows.h for each attempt of a load, and stores what its plan adds.
+// Layer: load.
+// Threads: the caller of the load.
+#pragma once
+
+#include <memory>
+
+#include "txn/load/load_schema.h"
+#include "txn/load/planned_rows.h"
+#include "txn/write/write_operation.h"
+
+namespace braid::write {
+
+/// Sets PlannedRows::given and PlannedRows::plan. Errors: those of the text.
+Status read_plan(const LoadOptions& options, const schema::Schema& schema, PlannedRows& rows);
+
+class PlannedAttempts {
+ public:
+  explicit PlannedAttempts(PlannedRows& rows) : rows_(rows) {}
+
+  /// Before the rows are checked.
+  Status identify(const table::Image& image);
+  /// Before each attempt. Returns BuildOptions::derived.
+  Result<std::shared_ptr<const table::DerivedEdges>> derive(const table::Image& image);
+  /// Leaves only the rows that were read.
+  Status drop_derived();
+  /// Whether the rows hold only for the image that derive() saw.
+  bool is_active() const { return !rows_.plan.empty() && !rows_.tables.empty(); }
+  /// Null unless it is a refresh.
+  const RefreshLoad* refresh() const { return rows_.refresh; }
+  const table::Footprint& reads() const { return reads_; }
+  /// Lets the change store the plan, unless its caller has row rules: it would steer the loads of
+  /// others. It also stores the catalog of `grown`, unless that is null.
+  Status store(const Writer& writer, const table::Image& image, const LoadSchema* grown,
+               commit::PreparedChange& change) const;
+
+ private:
+  Result<std::shared_ptr<const table::DerivedEdges>> derive_for_refresh(const table::Image& image);
+
+  PlannedRows& rows_;
+  std::shared_ptr<table::DerivedEdges> derived_;
+  table::Footprint reads_;
+  bool is_repeated_ = false;
+};
+
+}  // namespace braid::write

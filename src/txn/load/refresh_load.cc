@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/load/refresh_load.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/util/warnings.h"
+#include "storage/schema/schemaless.h"
+#include "storage/table/marks.h"
+#include "storage/table/row_hash.h"
+#include "txn/load/erased_keys.h"
+#include "txn/load/loaded_inputs.h"
+
+namespace braid::write {
+
+RefreshLoad::RefreshLoad(const history::Store& store, const table::Image& target,
+                         SupplyState& state, Settings settings)
+    : target_(target),
+      state_(state),
+      settings_(std::move(settings)),
+      salt_(table::content_hash_salt(store.graph)),
+      memory_(store) {}
+
+std::uint64_t RefreshLoad::hash_of(std::string_view text) const {
+  return table::row_mark_hash(salt_, text);
+}
+
+Result<bool> RefreshLoad::is_in_target(TableId table, std::string_view id) const {
+  if (table::type_of(target_.schema(), table) == nullptr) return false;
+  BRAID_ASSIGN(const auto found, target_.find(table, id));
+  return found.has_value();
+}
+
+Result<std::optional<std::string>> RefreshLoad::find_in_target(const PlannedRows& load,
+                                                               const NodeKind& kind,
+                                                               const std::string& key) {
+  if (!target_kinds_) target_kinds_.emplace(target_.schema(), load.plan);
+  if (!target_keys_) target_keys_.emplace(target_, load.limits);
+  const NodeKind* const own = target_kinds_->find(kind.label);
+  if (own == nullptr) return std::optional<std::string>();
+  BRAID_ASSIGN(std::vector<std::string> ids, target_keys_->ids_of(*own, key));
+  for (std::string& id : ids) {
+    BRAID_ASSIGN(const bool is_stored, is_stored_as(target_, *own, id));
+    if (is_stored) return std::optional(std::move(id));
+  }
+  return std::optional<std::string>();
+}
+
+Status RefreshLoad::leave_out_erased(PlannedRows& load, const table::Image& image) const {
+  return leave_out_erased_rows(load, image, target_, salt_);
+}
+
+SupplierIds RefreshLoad::suppliers_of(const schema::RecordType& type,
+                                      const table::RowImage& stored) const {
+  const SupplierIds* const claimed = find_claim(state_.claims, type.id, hash_of(stored.id));
+  return claimed != nullptr ? *claimed : state_.suppliers.default_of(kinds_of(salt_, type, stored));
+}
+
+bool RefreshLoad::is_supplied(const schema::RecordType& type, const table::RowImage& stored) const {
+  return std::ranges::any_of(suppliers_of(type, stored),
+                             [&](std::uint64_t id) { return known_ids_.contains(id); });
+}
+
+std::vector<std::string> RefreshLoad::source_names() const {
+  std::vector<std::string> names;
+  for (const std::uint64_t id : source_of_file_) {
+    const std::string& name = state_.suppliers.by_id.at(id).source.name;
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+  }
+  return names;
+}
+
+Status RefreshLoad::report_shared_rows(PlannedRows& load,
+                                       const std::map<std::size_t, std::uint64_t>& counts) const {
+  if (settings_.is_previous || settings_.follows_previous) return Unit{};
+  for (const auto& [file, count] : counts) {
+    BRAID_TRY(load.warn(
+        {"matched_rows",
+         fmt::format("{} of the rows have no key and equal rows of another input, so they count "
+                     "as the same rows; if they are further rows, revert the refresh, and give "
+                     "the table a key or a column that tells them apart",
+                     count),
+         load.rows.files()[file]}));
+  }
+  return Unit{};
+}
+
+Status RefreshLoad::judge(PlannedRows& load, std::vector<std::string> doubts,
+                          std::uint64_t stored) {
+  constexpr std::size_t kListed = 10;
+  constexpr std::size_t kIdDigits = 12;
+  const std::string id =
+      base::hex_of(base::sha256({base::as_view(request_), std::to_string(stored)}))
+          .substr(0, kIdDigits);
+  if (doubts.empty() || settings_.accept == id) return Unit{};
+  if (doubts.size() > kListed) {
+    doubts[kListed] = fmt::format("{} further doubts are not listed", doubts.size() - kListed);
+    doubts.resize(kListed + 1);
+  }
+  const std::string all = fmt::to_string(fmt::join(doubts, "; "));
+  const std::string remedy = fmt::format("if that is right, add <accept '{}'>"_refs, id);
+  if (settings_.use == Use::kPreview) return load.warn({"doubtful_version", all + "; " + remedy});
+  if (settings_.use == Use::kProposal) {
+    doubts_.push_back(base::note("doubtful_version", all));
+    return Unit{};
+  }
+  return Error(ErrorCode::precondition_failed, all + "; nothing was changed")
+      .with("reason", "doubtful_version")
+      .with("accept", id)
+      .with("remedy", settings_.accept.empty()
+                          ? remedy
+                          : "the given id stands for other versions of the files; " + remedy);
+}
+
+Status RefreshLoad::add_own_rows(PlannedRows& load, load::BlockBuilder rows) {
+  if (rows.size_bytes() == 0) return Unit{};
+  if (!own_file_) {
+    load.rows.begin_file("the graph");
+    own_file_ = load.rows.current_file();
+  }
+  load.rows.resume_file(*own_file_);
+  return load.rows.add(std::move(rows).take(), env::Crew());
+}
+
+Status RefreshLoad::borrow(const schema::NodeType& type, const std::string& id,
+                           load::BlockBuilder& nodes) {
+  const schema::RecordType* const own = table::type_of(target_.schema(), type.id);
+  if (own == nullptr) return Unit{};
+  BRAID_ASSIGN(auto stored, target_.row(type.id, id));
+  if (!stored) return Unit{};
+  table::RowImage row = table::convert_row(std::move(stored->row), *own, type);
+  load::LoadRow node;
+  node.node_type = &type;
+  node.id = id;
+  if (type.is_schemaless) {
+    node.assigned.emplace_back(schema::kLabelsProperty, Value::List());
+    node.assigned.emplace_back(schema::kPropertiesProperty, Value::Object());
+  }
+  // A default would otherwise disagree with the target's value.
+  for (std::size_t i = 0; i < row.values.size() && !type.is_schemaless; ++i) {
+    const schema::Property& property = type.properties[i];
+    if (!property.type.nullable || !property.default_value.is_null())
+      node.assigned.emplace_back(i, std::move(row.values[i]));
+  }
+  nodes.add(node, std::nullopt);
+  state_.claims[type.id][hash_of(id)] = {};
+  borrowed_[type.id].push_back(id);
+  return memory_.grow(3 * kRowEntryBytes + 2 * id.size());
+}
+
+Status RefreshLoad::borrow_endpoints(PlannedRows& load, const table::Image& image) {
+  LoadRows& rows = load.rows;
+  if (rows.size(true) == 0) return Unit{};
+  table::SpillMap seen(load.limits.seed, load.limits.map_bytes);
+  BRAID_TRY(rows.for_each(false, [&](table::RowWrite& node, table::UnknownEndpoints) {
+    return seen.set({node.type->id, final_id_of(node)});
+  }));
+  load::BlockBuilder nodes;
+  const auto add = [&](const schema::NodeType& type, const std::string& id) -> Status {
+    BRAID_ASSIGN(const bool is_seen, seen.contains({type.id, id}));
+    if (is_seen) return Unit{};
+    BRAID_TRY(seen.set({type.id, id}));
+    BRAID_ASSIGN(const auto stored, image.find(type.id, id));
+    return stored ? Unit{} : borrow(type, id, nodes);
+  };
+  BRAID_TRY(
+      rows.for_each(true, [&](table::RowWrite& row, table::UnknownEndpoints unknown) -> Status {
+        BRAID_TRY(load.limits.poll(row.ordinal));
+        if (unknown.any()) return Unit{};
+        const schema::EdgeType& edge = *image.schema().edge_type(row.type->id);
+        BRAID_TRY(add(image.schema().from_type(edge), row.src));
+        return add(image.schema().to_type(edge), row.dst);
+      }));
+  return add_own_rows(load, std::move(nodes));
+}
+
+}  // namespace braid::write

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of a refresh that runs inside its load (docs/refresh.md). The load replaces rows on the
+// source branch, which holds only what inputs have said. This class looks at the target for the
+// rows that only it has, and finds the stored rows that have left the inputs.
+// Layer: load.
+// Threads: the caller of the load.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/util/hash.h"
+#include "txn/history/store.h"
+#include "txn/load/planned_rows.h"
+#include "txn/load/suppliers.h"
+
+namespace braid::write {
+
+using RowIds = std::map<TableId, std::vector<std::string>>;
+
+class RefreshLoad {
+ public:
+  /// A preview warns of its doubts, and a proposal keeps them for its request.
+  enum class Use : std::uint8_t { kCommit, kPreview, kProposal };
+  struct Settings {
+    /// RefreshOptions::source.
+    std::string source = {};
+    /// RefreshOptions::accept.
+    std::string accept = {};
+    std::string principal = {};
+    Use use = Use::kCommit;
+    /// The inputs are those of RefreshOptions::previous.
+    bool is_previous = false;
+    /// Those were loaded just before, under the names of these inputs.
+    bool follows_previous = false;
+  };
+
+  /// All arguments but `settings` outlive it. It updates `state`.
+  RefreshLoad(const history::Store& store, const table::Image& target, SupplyState& state,
+              Settings settings);
+
+  // For the load.
+
+  const table::Image& target() const { return target_; }
+  /// Call it once the inputs are read. It refuses an input that may replace a source of another
+  /// name with `bad_request` {reason, source}.
+  Status choose_sources(const PlannedRows& load);
+  /// The id of the target's node with this key.
+  Result<std::optional<std::string>> find_in_target(const PlannedRows& load, const NodeKind& kind,
+                                                    const std::string& key);
+  Result<bool> is_in_target(TableId table, std::string_view id) const;
+  /// Whether one of the inputs has supplied the stored row, so that a similar row may update it.
+  bool is_supplied(const schema::RecordType& type, const table::RowImage& stored) const;
+  bool is_from_loads() const { return state_.is_from_loads; }
+  /// Call it once the rows are identified.
+  Status leave_out_erased(PlannedRows& load, const table::Image& image) const;
+  /// Compares the identified rows with the stored ones, and gives them the values that other
+  /// inputs have supplied. Only the first call has an effect. It refuses a doubtful version with
+  /// `precondition_failed` {reason, accept}.
+  Status survey(PlannedRows& load, const table::Image& image);
+  /// Adds a node without values for each endpoint that only the target has.
+  Status borrow_endpoints(PlannedRows& load, const table::Image& image);
+  void set_request(const base::Digest& digest) { request_ = digest; }
+
+  // For the caller, after the load.
+
+  const base::Digest& request() const { return request_; }
+  /// The stored rows that no input supplies any longer.
+  const RowIds& leaving() const { return leaving_; }
+  const RowIds& borrowed() const { return borrowed_; }
+  std::vector<std::string> source_names() const;
+  /// The doubts about a proposal.
+  const std::vector<Warning>& doubts() const { return doubts_; }
+
+ private:
+  static constexpr std::uint64_t kRowEntryBytes = 96;
+  class SourceChoice;
+  class Survey;
+
+  std::uint64_t hash_of(std::string_view text) const;
+  SupplierIds suppliers_of(const schema::RecordType& type, const table::RowImage& stored) const;
+  /// Warns of the rows without a key that each file now shares with another input, because the rows
+  /// cannot tell a copy from a coincidence.
+  Status report_shared_rows(PlannedRows& load,
+                            const std::map<std::size_t, std::uint64_t>& counts) const;
+  /// `stored` is a hash of the rows that the inputs had.
+  Status judge(PlannedRows& load, std::vector<std::string> doubts, std::uint64_t stored);
+  /// Adds rows that come from no input.
+  Status add_own_rows(PlannedRows& load, load::BlockBuilder rows);
+  Status borrow(const schema::NodeType& type, const std::string& id, load::BlockBuilder& nodes);
+
+  const table::Image& target_;
+  SupplyState& state_;
+  Settings settings_;
+  std::uint64_t salt_;
+  history::Charge memory_;
+  /// By LoadRows::file_of().
+  std::vector<std::uint64_t> source_of_file_;
+  /// The stored suppliers that the inputs replace.
+  std::set<std::uint64_t> known_ids_;
+  /// Those of them that end, because the source of an input takes their place.
+  std::set<std::uint64_t> absorbed_;
+  std::optional<NodeKinds> target_kinds_;
+  std::optional<KeyLookup> target_keys_;
+  std::optional<std::size_t> own_file_;
+  bool is_surveyed_ = false;
+  RowIds leaving_;
+  RowIds borrowed_;
+  std::vector<Warning> doubts_;
+  base::Digest request_{};
+};
+
+}  // namespace braid::write

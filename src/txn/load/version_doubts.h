@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// Compares the last version of one input with its new one, and names the reasons to believe that
+// the new one is damaged (docs/user/data/refreshing.md).
+// Layer: load.
+// Threads: one.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "txn/load/moved_rows.h"
+#include "txn/load/suppliers.h"
+
+namespace braid::write {
+
+/// It borrows its members.
+struct VersionRow {
+  RowKind kind;
+  std::string_view id;
+  RowFields fields;
+};
+
+/// Call the methods in this order, each for all its rows.
+class VersionDoubts {
+ public:
+  enum class Fate : std::uint8_t { kSame, kChanged, kGone };
+  struct Versions {
+    bool allows_loss = false;
+    /// Each of its types is a table of its own, so the loss of one type counts too.
+    bool has_tables = true;
+    bool has_lost_line_break = false;
+    /// The schemas before the load and after it.
+    const schema::Schema& earlier;
+    const schema::Schema& later;
+    /// The columns whose type an option states.
+    std::vector<std::string> retyped = {};
+  };
+
+  /// Counts a row of the new version. Without a key, a revised row is gone and another one is new.
+  void add_loaded(const RowKind& kind, bool has_key) {
+    Kind& counts = kinds_[kind];
+    ++counts.loaded;
+    counts.has_key = has_key;
+  }
+  /// Takes a row of the last version.
+  void add_stored(const VersionRow& row, Fate fate);
+  /// Takes a row of the new version that is new or changed.
+  void add_changed(const VersionRow& row);
+  bool needs_recount() const;
+  /// Takes a row of the last version again.
+  void recount(const VersionRow& row);
+  /// Each is a sentence without the name of the input.
+  std::vector<std::string> doubts(const Versions& versions) const;
+
+ private:
+  struct Column {
+    std::string name;
+    /// These two have one bit for each family of values.
+    unsigned stored = 0;
+    unsigned loaded = 0;
+    /// These three say whether a value other than an empty text, or an empty text, has occurred.
+    bool had_content = false;
+    bool has_content = false;
+    bool has_blank = false;
+  };
+  struct Kind {
+    std::vector<Column> columns;
+    MovedRows moved;
+    std::string label;
+    std::uint64_t loaded = 0;
+    std::uint64_t stored = 0;
+    std::uint64_t gone = 0;
+    bool has_key = true;
+
+    std::uint64_t lost() const {
+      return has_key ? gone : std::min(gone, stored - std::min(stored, loaded));
+    }
+  };
+
+  Kind& add_values(const VersionRow& row, bool is_stored, bool is_in_new_version);
+  /// The result is empty if the column has kept its type and has some content.
+  static std::string column_doubt(TableId table, const Column& column, const Versions& versions);
+
+  std::map<RowKind, Kind> kinds_;
+};
+
+}  // namespace braid::write

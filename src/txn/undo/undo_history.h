@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Computes the history of single rows again without the skipped commits, oldest commit first.
+//
+// A skipped commit takes the row of its first parent. Another commit applies its change to that,
+// and a merge is repeated on the results for its bases and both parents. Only the commits that
+// touch the row are looked at. A merge touches what the commits that it brought wrote, because it
+// writes nothing itself if the target had the same row already.
+// Errors: as Versions.
+// Threads: one.
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "txn/undo/undo_cells.h"
+#include "txn/undo/undo_scope.h"
+
+namespace braid::merge::undo {
+
+/// A row whose history may be computed.
+struct Track {
+  /// The recomputed commits that touch it, oldest first.
+  Commits steps;
+  /// The commits that wrote it, and that this undo omits or restores.
+  Commits toggled;
+  /// The undo may change it.
+  bool is_affected = false;
+  /// An undo that stays in force concerned it, so the head may have that undo's resolutions.
+  bool has_earlier_undo = false;
+  /// The merges that overruled it because of work that is omitted (undo_losers.h).
+  Stages<std::set<Position>> released;
+  /// It is released only if the undo wins.
+  bool is_release_contested = false;
+  std::vector<Found> findings = {};
+  /// RowSteps::doubts() of the last recomputation.
+  Stages<CellNames> doubts = {};
+};
+
+class History {
+ public:
+  /// Both outlive it.
+  History(const Scope& scope, Versions& versions, bool has_whole_rows)
+      : scope_(scope),
+        versions_(versions),
+        has_whole_rows_(has_whole_rows),
+        memory_(versions.graph().store()) {}
+
+  const Scope& scope() const { return scope_; }
+  Versions& versions() const { return versions_; }
+  std::map<RowKey, Track>& tracks() { return tracks_; }
+
+  /// Tracks the rows that the toggled commits wrote.
+  Status find_affected();
+  Result<Track*> track(const RowKey& key);
+  /// Finds the steps of all tracked rows. Call it once, after they are tracked.
+  Status find_steps();
+
+  /// The row at a commit, for each winner: kOurs and kTheirs are set. Requires: find_steps().
+  Result<Sides<MaybeRow>> recompute(const RowKey& key, Stage stage, Position commit) {
+    return recompute(key, stage, Commits{commit});
+  }
+  /// The same in the merge of several commits, of which the newest is the first.
+  Result<Sides<MaybeRow>> recompute(const RowKey& key, Stage stage, const Commits& commits);
+  Result<MaybeRow> recorded(const RowKey& key, const Commits& commits);
+  Result<RecordedMerge> recorded_merge(const RowKey& key, const Step& merge);
+  /// The table as the commit declares it, or null.
+  const schema::RecordType* type_at(const Commit& commit, TableId table) const;
+
+ private:
+  class RowHistory;
+
+  Status add_affected(const RowKey& key, Position writer);
+  /// Tracks the rows of earlier undos that a toggled write has found.
+  Status find_retracted();
+  /// What the two sides of a merge have confirmed in a row (RowFacts::confirmed).
+  Result<RowFacts> facts_in(const Step& merge, const RowKey& key, Stage stage);
+  /// The tracked rows that the commit wrote, or may have written.
+  Result<std::vector<Track*>> find_written(const Commit& commit);
+  Status check_joins(const Step& step) const;
+  /// The bases from which the last of these commits merges with the others.
+  Result<const Commits*> bases_among(const Commits& commits);
+
+  const Scope& scope_;
+  Versions& versions_;
+  bool has_whole_rows_;
+  std::map<RowKey, Track> tracks_;
+  /// The tracks by all ids that their rows have had.
+  std::map<RowKey, Track*> by_stored_id_;
+  std::set<TableId> tables_;
+  std::map<Commits, Commits> bases_;
+  /// By merge, the commits that only its first parent contains.
+  std::map<Position, Commits> own_commits_;
+  history::Charge memory_;
+};
+
+}  // namespace braid::merge::undo
