@@ -5,43 +5,19 @@
 #include <utility>
 
 #include "base/util/utf8.h"
-#include "base/value/document.h"
-#include "base/value/document_text.h"
 #include "base/value/fields.h"
-#include "base/value/json_reader.h"
 #include "engine/core/written_key.h"
 #include "formats/input/tabular/row_mapper.h"
 #include "storage/schema/load_declaration.h"
 #include "storage/schema/named_rules.h"
+#include "storage/table/row_fields.h"
 #include "storage/table/sort_key.h"
-#include "txn/load/planned_rows.h"
 
 namespace braid::engine {
 namespace {
 
 /// A composite key with more readings keeps only the first value of each further member.
 constexpr std::size_t kKeyReadingsMax = 4096;
-constexpr std::size_t kKeyLevelsMax = 128;
-
-/// The values that a user may mean by the text, the likeliest first. The text does not tell their
-/// type, and neither does the schema.
-std::vector<Value> values_written_as(const std::string& text) {
-  std::vector<Value> values;
-  if (const auto json = columnar::read_json(text, {kKeyLevelsMax}); json && !json->is_null()) {
-    // Quotes belong to the string, as they do in an id.
-    const auto value = columnar::from_extended_json(*json);
-    if (value && !json->is<std::string>()) values.push_back(*value);
-  }
-  const bool is_json = !values.empty();
-  values.emplace_back(text);
-  using enum Value::Tag;
-  for (const Value::Tag tag :
-       {kDate, kLocalTime, kTime, kLocalDateTime, kZonedDateTime, kDuration, kPoint}) {
-    if (is_json) break;  // a number is not read as a year or an hour
-    if (auto value = columnar::canonical_temporal(tag, text)) values.push_back(*std::move(value));
-  }
-  return values;
-}
 
 std::optional<std::vector<std::string>> members_written_as(const LabelKeys::Key& key,
                                                            std::string_view text) {
@@ -112,7 +88,7 @@ std::vector<LabelKeys::Reading> LabelKeys::readings_of(std::string_view text) co
     if (!members) continue;
     std::vector<Reading> readings{{&keys_[i], {}, std::to_string(i) + ':'}};
     for (const std::string& member : *members) {
-      std::vector<Value> values = values_written_as(member);
+      std::vector<Value> values = table::values_written_as(member);
       if (readings.size() * values.size() > kKeyReadingsMax) values.resize(1);
       for (const Reading& start : std::exchange(readings, {})) {
         for (const Value& value : values) {
@@ -145,7 +121,7 @@ std::set<std::string> LabelKeys::spaced_ids(const std::string& text) const {
   std::set<std::string> texts{text};
   for (const Key& key : keys_) {
     if (const auto members = members_written_as(key, text))
-      texts.insert(write::joined_key(*members));
+      texts.insert(table::joined_key(*members));
   }
   std::set<std::string> ids;
   for (const std::string& space : spaces_) {

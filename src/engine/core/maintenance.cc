@@ -9,7 +9,8 @@
 #include "engine/core/pending_erasure.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/search/segment_cache.h"
-#include "txn/load/refresh_history.h"
+#include "txn/history/history.h"
+#include "txn/load/refresh.h"
 #include "txn/maintenance/holders.h"
 #include "txn/maintenance/mark_keeper.h"
 #include "txn/maintenance/origin_keeper.h"
@@ -79,6 +80,52 @@ Status release_source_versions(GraphCore& core, const write::Gateway& gateway,
   return Unit{};
 }
 
+/// Whether one of the commits that were made on the branch before `horizon` is a load.
+Result<bool> has_own_load(const history::Store& store, const manifest::Branch& branch,
+                          Position horizon) {
+  const Position fork = branch.forks.empty() ? Position{} : branch.forks.front().position;
+  for (Position at = horizon; at > fork;) {
+    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, at));
+    if (read.commit.batch.operations.front().surface == traits_of(write::Method::load).surface)
+      return true;
+    const auto& meta = read.commit.meta;
+    at = !meta || meta->parents.empty() ? Position{} : meta->parents.front().position;
+  }
+  return false;
+}
+
+/// The last version of a source outlives the commit of its load (docs/refresh.md).
+Status keep_loaded_versions(GraphCore& core, const write::Gateway& gateway,
+                            const CleanupOptions& options) {
+  BRAID_ASSIGN(const auto root, gateway.writer().root());
+  BRAID_ASSIGN(const auto plan, core.maintenance()->plan_cleanup(
+                                    options, core.maintenance()->load_cleanup_cache(options)));
+  LoadOptions load;
+  load.actor = options.actor;
+  const ProgressFunction no_stages;
+  // A branch comes after the one that it was forked from, and so finds its versions.
+  for (const auto& [incarnation, horizon] : plan.horizons) {
+    const manifest::Branch* const branch = root->branch(incarnation);
+    if (branch == nullptr || horizon == Position{} || manifest::is_hidden(branch->name) ||
+        manifest::is_of_refresh(branch->name))
+      continue;
+    BRAID_ASSIGN(const bool may_have_loads, incarnation == manifest::kMainIncarnation
+                                                ? true
+                                                : has_own_load(core.store(), *branch, horizon));
+    if (!may_have_loads) continue;
+    merge::Refresh refresh(gateway.writer(), core.revision_mutex(), load, no_stages);
+    const Status kept = refresh.keep_loads(branch->name, horizon);
+    if (kept) continue;
+    static_cast<void>(refresh.release().ok());  // the next refresh repeats it
+    // A refresh then refuses the source as doubtful.
+    const ErrorCode code = kept.error().code();
+    if (code != ErrorCode::no_space && code != ErrorCode::resource_limit &&
+        code != ErrorCode::not_found)
+      return kept;
+  }
+  return Unit{};
+}
+
 /// Plans the cleanup and deletes the merge references that it does not need. Nullopt if it yields.
 Result<std::optional<maintenance::RetentionPlan>> begin_cleanup(
     GraphCore& core, const write::Gateway& gateway, const CleanupOptions& options,
@@ -87,6 +134,7 @@ Result<std::optional<maintenance::RetentionPlan>> begin_cleanup(
   if (cache != nullptr) {
     const Status indexed = maintenance::index_earlier_commits(gateway);
     if (!indexed && indexed.error().code() != ErrorCode::no_space) return indexed.error();
+    if (indexed) BRAID_TRY(keep_loaded_versions(core, gateway, options));
     BRAID_ASSIGN(const bool is_kept,
                  maintenance::keep_origins(gateway, options, *cache, should_yield));
     if (!is_kept) return std::optional<maintenance::RetentionPlan>();

@@ -74,10 +74,23 @@ class EventReader {
       event.commit = meta.id;
       event.committed_ms = meta.committed_ms;
       event.branch = decoded.batch.scope.name;
-      if (range_.with_changes && !manifest::is_of_refresh(decoded.batch.scope.name))
+      const bool is_internal = manifest::is_of_refresh(event.branch);
+      if (is_internal && range_.is_after_cursor) {
+        BRAID_TRY(pass_over(stored));
+        continue;
+      }
+      if (range_.with_changes && !is_internal)
         BRAID_TRY(read_changes(meta, record.position, event));
       if (!is_done_) BRAID_TRY(add(record, stored, std::move(event)));
     }
+    return Unit{};
+  }
+
+  /// The commits with which a refresh prepares its change are no events for a consumer.
+  Status pass_over(const commit::OutboxEvent& stored) {
+    if (stored.sequence != last_.next()) return gap(stored.sequence);
+    last_ = stored.sequence;
+    is_done_ = last_ == end_;
     return Unit{};
   }
 

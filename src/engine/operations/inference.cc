@@ -18,6 +18,7 @@
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/warnings.h"
 #include "formats/json/json.h"
+#include "storage/schema/bindings.h"
 #include "storage/schema/catalog.h"
 
 namespace braid::ops {
@@ -32,28 +33,43 @@ bool is_answered(const Call& call, const Graph& graph, const LoadOptions& load) 
   return use && use->has_value() && !(*use)->operation;
 }
 
+/// The queries for the label of each node, and for the text by which files name it.
+std::vector<std::string> queries_for_keys(const schema::Schema& schema) {
+  std::vector<std::string> queries{"MATCH (n) RETURN coalesce(labels(n)[0], 'Node'), id(n)"};
+  for (const auto& [label, kind] : schema.bindings().kinds()) {
+    const auto* const plan = schema::find_plan(schema.document().named, false, label);
+    if (kind.key.size() != 1 || schema::find_clause(plan, "former_key") == nullptr) continue;
+    queries.push_back(
+        fmt::format("MATCH (n:{0}) WHERE n.{1} IS NOT NULL RETURN labels(n)[0], toString(n.{1})",
+                    base::in_backticks(label), base::in_backticks(kind.key.front())));
+  }
+  return queries;
+}
+
 Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot& head,
-                                 const LoadOptions& load, bool is_schemaless) {
-  const std::string query = "MATCH (n) RETURN coalesce(labels(n)[0], 'Node'), id(n)";
+                                 const LoadOptions& load, const schema::Schema& schema) {
   StoredTypes stored;
   const auto add = [&](const std::vector<std::vector<Value>>& rows) {
     for (const std::vector<Value>& row : rows)
-      stored.add(*row[0].as<std::string>(), *row[1].as<std::string>(), is_schemaless);
+      stored.add(*row[0].as<std::string>(), *row[1].as<std::string>(), schema.is_schemaless());
     stored.limit(load.memory_bytes / 8);
+    return !rows.empty();
   };
-  if (const auto& staging = call.host().staging()) {
-    BRAID_ASSIGN(const QueryResult nodes, staging->peek(graph, query));
-    add(nodes.rows);
-    return stored;
-  }
   const QueryOptions options{
       .name = {}, .language = Language::kCypher, .cancellation = call.arguments().cancellation};
-  BRAID_ASSIGN(QueryCursor cursor, head.stream(query, {}, options));
-  for (;;) {
-    BRAID_ASSIGN(const auto rows, cursor.next());
-    if (rows.empty()) return stored;
-    add(rows);
+  for (const std::string& query : queries_for_keys(schema)) {
+    if (const auto& staging = call.host().staging()) {
+      BRAID_ASSIGN(const QueryResult nodes, staging->peek(graph, query));
+      add(nodes.rows);
+      continue;
+    }
+    BRAID_ASSIGN(QueryCursor cursor, head.stream(query, {}, options));
+    for (bool has_more = true; has_more;) {
+      BRAID_ASSIGN(const auto rows, cursor.next());
+      has_more = add(rows);
+    }
   }
+  return stored;
 }
 
 std::string query_for_value(const schema::RecordType& type, bool is_edge, std::size_t property) {
@@ -154,7 +170,7 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
   const bool is_schemaless = catalog.schema().is_schemaless();
   tabular::infer::Context context;
   context.may_skip_rows = may_skip_rows(call.arguments());
-  BRAID_ASSIGN(context.stored, stored_types(call, graph, head, load, is_schemaless));
+  BRAID_ASSIGN(context.stored, stored_types(call, graph, head, load, catalog.schema()));
   context.plan = {&catalog.schema(), schema::plan_of(catalog.schema())};
   const auto read = [&](const std::string& query) {
     const QueryOptions options{

@@ -92,6 +92,7 @@ class FragmentStore : public table::FragmentSource {
 
   columnar::arrow::Buffer topology_file(const table::Pin& pin,
                                         std::uint64_t identity) const override;
+  Result<bool> search(const table::Image& image, const table::ValueSearch& wanted) const override;
   struct TopologyOptions {
     std::function<Status()> may_go_on;
     /// Edge types that exceed either limit are skipped. Sixteen nodes count as one edge.

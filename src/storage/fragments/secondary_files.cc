@@ -11,6 +11,7 @@
 #include "base/env/caching_file_system.h"
 #include "storage/fragments/fragment_store.h"
 #include "storage/index/index_store.h"
+#include "storage/index/secondary.h"
 
 namespace braid::fragments {
 
@@ -76,6 +77,12 @@ Status FragmentStore::write_secondary(const table::Pin& pin,
     BRAID_TRY(secondary_->create({pin, *rows, *type, definition}));
   }
   return Unit{};
+}
+
+Result<bool> FragmentStore::search(const table::Image& image,
+                                   const table::ValueSearch& wanted) const {
+  BRAID_TRY(index::search(image, wanted, *secondary_));
+  return true;
 }
 
 }  // namespace braid::fragments

@@ -158,6 +158,7 @@ Result<table::IndexDefinition> choose_index(const schema::RecordType& type, cons
   for (table::IndexDefinition& index : table::indexes_of(type)) {
     if (serves(type, index, lookup)) return std::move(index);
   }
+  if (lookup.may_add_index) return table::undeclared_index(type, lookup.properties);
   return Error(ErrorCode::bad_request, fmt::format("{} has no index for this lookup", type.name))
       .with("type", type.name);
 }

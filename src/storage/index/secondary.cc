@@ -10,6 +10,7 @@
 #include "storage/index/key_range.h"
 #include "storage/index/unique_lookup.h"
 #include "storage/state/range.h"
+#include "storage/table/node_finder.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::index {
@@ -239,6 +240,42 @@ Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, 
     }
   }
   return total;
+}
+
+Status search(const table::Image& image, const table::ValueSearch& wanted, IndexStore& store) {
+  std::vector<Lookup> lookups;
+  if (wanted.properties.empty()) {
+    lookups.push_back({wanted.table, true, {}, {wanted.label}});
+  } else if (!image.schema().is_schemaless()) {
+    Lookup& only = lookups.emplace_back(Lookup{.table = wanted.table, .may_add_index = true});
+    only.properties.assign(wanted.properties.begin(), wanted.properties.end());
+    for (const std::vector<Value>& values : wanted.values) only.equal.push_back(values.front());
+  }
+  // A schemaless index has single properties, so the one with the fewest rows is read.
+  std::uint64_t fewest = UINT64_MAX;
+  for (std::size_t i = 0; i < wanted.properties.size() && image.schema().is_schemaless(); ++i) {
+    std::vector<Lookup> own;
+    std::uint64_t rows = 0;
+    for (const Value& value : wanted.values[i]) {
+      own.push_back({wanted.table, false, {wanted.properties[i]}, {value}});
+      own.back().label = wanted.label;
+      if (wanted.properties.size() == 1) continue;
+      BRAID_ASSIGN(const std::uint64_t count, estimate(image, own.back(), store));
+      rows += count;
+    }
+    if (rows < fewest) lookups = std::move(own);
+    fewest = std::min(fewest, rows);
+  }
+  for (const Lookup& lookup : lookups) {
+    BRAID_ASSIGN(const auto cursor, open(image, lookup, store));
+    for (;;) {
+      BRAID_ASSIGN(const auto match, cursor->next());
+      if (!match) break;
+      BRAID_ASSIGN(const table::StoredRow stored, image.read(wanted.table, match->pointer));
+      BRAID_TRY(wanted.visit(stored));
+    }
+  }
+  return Unit{};
 }
 
 Result<bool> has_name(const table::Image& image, NameSet set, const std::string& name,

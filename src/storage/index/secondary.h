@@ -45,6 +45,8 @@ struct Lookup {
   bool nulls_first = false;
   /// Schemaless only: rows without this label or edge type may be left out.
   std::string label = {};
+  /// Typed only: if the schema has no such index, one is built for these properties on demand.
+  bool may_add_index = false;
 };
 
 /// The indexes of a type of a typed graph, as positions in `type.properties`.
@@ -70,6 +72,9 @@ Result<std::unique_ptr<Cursor>> open(const table::Image& image, const Lookup& lo
 
 /// The approximate number of rows that the lookup returns. The cost does not depend on it.
 Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, IndexStore& store);
+
+/// Implements table::FragmentSource::search().
+Status search(const table::Image& image, const table::ValueSearch& wanted, IndexStore& store);
 
 /// The labels or edge types of a schemaless table, or its property names.
 struct NameSet {

@@ -2,7 +2,6 @@
 #include "storage/schema/load_declaration.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 #include <vector>
 
@@ -44,6 +43,7 @@ constexpr std::string_view kSpacesWords[] = {"trim", "keep"};
 constexpr ClauseForm kClauseForms[] = {
     {"file", "PATTERN", true},
     {"key", "COLUMN...", false, false},
+    {"former_key", "COLUMN...", false, false, {}, Use::kNote},
     {"id_space", "NAME", false, false},
     {"branch_prefix", "", false, false},
     {"from", "COLUMN, TYPE", false, true},
@@ -51,9 +51,11 @@ constexpr ClauseForm kClauseForms[] = {
     {"create_nodes", "", false, true},
     {"undirected", "", false, true, {}, Use::kNote},
     {"skip_hyperedges", "", false, {}, {}, Use::kPreference},
+    {"endpoint_key", "TYPE, COLUMN...", true, true, {}, Use::kTarget},
     {"match", "COLUMN..."},
+    {"confirmed", "", false, true, {}, Use::kNote},
     {"reference", "EDGE, TYPE, COLUMN...", true, false},
-    {"target", "EDGE, COLUMN", true, false, {}, Use::kTarget},
+    {"target", "EDGE, COLUMN...", true, false, {}, Use::kTarget},
     {"reverse", "EDGE", true, false},
     {"split", "COLUMN, CHARACTER", true, false},
     {"plain", "COLUMN", true, false},
@@ -105,10 +107,9 @@ bool are_same_clause(const LoadClause* one, const LoadClause* other) {
 /// Whether both give a row the same id.
 bool have_same_ids(const NamedDeclaration& one, const NamedDeclaration& other) {
   if (!describes_table(&one) || !describes_table(&other)) return true;
-  return std::ranges::all_of(
-      std::array{"key", "id_space", "branch_prefix"}, [&](std::string_view word) {
-        return are_same_clause(find_clause(&one, word), find_clause(&other, word));
-      });
+  const bool changes_key = find_clause(&other, "former_key") != nullptr;
+  return (changes_key || are_same_clause(find_clause(&one, "key"), find_clause(&other, "key"))) &&
+         are_same_clause(find_clause(&one, "id_space"), find_clause(&other, "id_space"));
 }
 
 /// Of two guesses for one property, the merged schema has the one with the higher rank.
@@ -147,6 +148,8 @@ NamedDeclaration without_replaced(NamedDeclaration plan, const NamedDeclaration&
   std::erase_if(plan.clauses, [&](const LoadClause& clause) {
     return rival_of(clause, &newer) != nullptr &&
            (is_note(clause) || clause.word == "match" || clause.word == "options" ||
+            (clause.word == "key" &&
+             std::ranges::equal(clause.arguments, arguments_of(&newer, "former_key"))) ||
             ((clause.word == "rename" || clause.word == "column") &&
              has_stated_type(clause, newer)));
   });
@@ -266,6 +269,12 @@ bool describes_table(const NamedDeclaration* plan) {
   return plan != nullptr && (plan->clauses.empty() || !std::ranges::all_of(plan->clauses, is_note));
 }
 
+bool keeps_ids(const RecordType& before, const RecordType& after, const Schema& later) {
+  return has_same_key(before, after) ||
+         (!after.is_keyed() && later.node_type(after.name) == &after &&
+          find_clause(find_plan(later.document().named, false, after.name), "key") != nullptr);
+}
+
 std::string guess_word(columnar::PropertyType type) {
   type.nullable = false;
   return columnar::to_string(type);
@@ -361,6 +370,7 @@ NamedList with_inherited_plan(const Schema& before, const Schema& after) {
     for (auto& [word, arguments] : each.clauses) {
       if (word == "reference" || word == "reverse" || word == "target") rename(true, arguments[0]);
       if (word == "reference" || word == "from" || word == "to") rename(false, arguments[1]);
+      if (word == "endpoint_key") rename(false, arguments[0]);
     }
     out.push_back(std::move(each));
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The `load` declarations of a schema, which together are the plan of its loads
-// (docs/user/data/loading.md). They restrict no row, and their names are resolved only by a load.
+// (docs/inputs/plans.md). bindings.h resolves their keys and foreign keys.
 // Layer: schema.
 // Threads: pure functions.
 #pragma once
@@ -29,6 +29,9 @@ inline constexpr std::string_view kEmptyGuess = "empty";
 inline constexpr std::string_view kBlankGuess = "blank";
 inline constexpr std::string_view kEmptyListsGuess = "[]";
 
+/// The ID space of the nodes with this label, if their keys clash with those of another label.
+inline std::string inferred_space(const std::string& label) { return '~' + label; }
+
 /// Without clauses.
 NamedDeclaration load_declaration(bool is_edge, const std::string& label);
 const NamedDeclaration* find_plan(const NamedList& list, bool is_edge, std::string_view label);
@@ -53,6 +56,10 @@ std::vector<LoadClause> clauses_in_options(const LoadClause& options);
 bool is_note(const LoadClause& clause);
 /// False for null, and for a declaration that has only notes.
 bool describes_table(const NamedDeclaration* plan);
+
+/// Whether the rows of a type keep their ids. A node type may give up its `@key` for a `key` in the
+/// plan of `later`, the schema of `after`.
+bool keeps_ids(const RecordType& before, const RecordType& after, const Schema& later);
 
 enum class Guess : std::uint8_t { kNone, kType, kEmpty };
 /// A property is guessed while it is as inference has written it. `plan` may be null.

@@ -7,6 +7,7 @@
 // Threads: immutable; any thread may read.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -23,6 +24,8 @@
 #include "storage/schema/types.h"
 
 namespace braid::schema {
+
+class Bindings;
 
 class Schema {
  public:
@@ -44,6 +47,9 @@ class Schema {
   const NamedDeclaration* named(std::string_view name) const;
   /// Those with the labels and properties of `like`, in their order, and rarely others.
   std::vector<const NamedDeclaration*> named_like(const NamedDeclaration& like) const;
+
+  /// The keys and foreign keys of its plan (bindings.h).
+  const Bindings& bindings() const;
 
   /// By exact name, or nullptr. Pointers live as long as the schema.
   const NodeType* node_type(std::string_view name) const;
@@ -91,7 +97,22 @@ class Schema {
     std::unordered_map<TableId, std::size_t> edges_by_id;
   };
 
+  /// The bindings point into their schema, so a copy makes its own when it is first asked.
+  struct CachedBindings {
+    CachedBindings() = default;
+    CachedBindings(const CachedBindings& /*other*/) noexcept {}
+    CachedBindings& operator=(const CachedBindings& /*other*/) noexcept {
+      reset();
+      return *this;
+    }
+    ~CachedBindings() { reset(); }
+    void reset();
+
+    std::atomic<const Bindings*> made = nullptr;
+  };
+
   Document document_;
+  mutable CachedBindings bindings_;
   base::PersistentList<NodeType> node_types_;
   std::shared_ptr<std::vector<EdgeType>> edge_types_ = std::make_shared<std::vector<EdgeType>>();
   std::shared_ptr<const Lookups> lookups_ = std::make_shared<const Lookups>();

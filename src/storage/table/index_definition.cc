@@ -82,6 +82,17 @@ std::vector<IndexDefinition> indexes_of(const schema::RecordType& type) {
   return out;
 }
 
+IndexDefinition undeclared_index(const schema::RecordType& type,
+                                 const std::vector<std::string>& properties) {
+  std::vector<schema::Member> members;
+  members.reserve(properties.size());
+  for (const std::string& name : properties)
+    members.push_back({schema::Member::Kind::property, type.property_index(name).value_or(0)});
+  std::vector<IndexDefinition> out;
+  add_definition(type, members, IndexDefinition::Kind::constraint, out);
+  return std::move(out.front());
+}
+
 std::string label_key(std::string_view label) {
   std::string key = "L";
   append_text_key(key, label);

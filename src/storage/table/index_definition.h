@@ -40,6 +40,10 @@ struct IndexDefinition {
 
 /// In the order of their kinds; no two have the same properties.
 std::vector<IndexDefinition> indexes_of(const schema::RecordType& type);
+/// An index that no commit maintains, so that it exists only once a lookup has needed it.
+/// Requires: the typed table has these properties, and none is a vector.
+IndexDefinition undeclared_index(const schema::RecordType& type,
+                                 const std::vector<std::string>& properties);
 
 /// Of a schemaless table: the key of a label or edge type, and the start of a property's keys.
 std::string label_key(std::string_view label);

@@ -150,6 +150,9 @@ class FragmentEdges {
   }
 };
 
+class Image;
+struct ValueSearch;
+
 /// Opens what pins name.
 class FragmentSource {
  public:
@@ -177,6 +180,11 @@ class FragmentSource {
   /// The unverified topology file that is stored with an edge fragment; empty if there is none.
   virtual columnar::arrow::Buffer topology_file(const Pin&, std::uint64_t /*identity*/) const {
     return {};
+  }
+  /// Visits all rows that the search means, and perhaps others. Returns false, and visits none, if
+  /// the source has no secondary indexes.
+  virtual Result<bool> search(const Image& /*image*/, const ValueSearch& /*wanted*/) const {
+    return false;
   }
 };
 

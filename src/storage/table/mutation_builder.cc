@@ -51,6 +51,8 @@ UnknownEndpoints resolve_endpoint_keys(const schema::Schema& schema, RowWrite& r
 
 MutationBuilder::MutationBuilder(const Image& image, const Options& options)
     : image_(image),
+      plan_(options.is_bound && !image.schema().bindings().empty() ? &image.schema().bindings()
+                                                                   : nullptr),
       vectors_(options.vectors),
       hash_(options.hash_salt),
       marker_(image, options.hash_salt) {}
@@ -263,7 +265,7 @@ Status MutationBuilder::insert_resolving_endpoints(const RowWrite& row) {
 }
 
 Status MutationBuilder::bring_back(const Table& table, Before& before) {
-  BRAID_ASSIGN(auto stored, image_.row(table.type->id, before.row.id));
+  BRAID_ASSIGN(auto stored, image_.whole().row(table.type->id, before.row.id));
   BRAID_ASSERT(stored.has_value());
   before.row = std::move(stored->row);
   before.is_out_of_hash = false;
@@ -302,6 +304,10 @@ void MutationBuilder::take_away(Table& table, Row row) {
   row.now.reset();
   table.removed += 1;
   if (row.before.stamp == Position{} || row.before.is_out_of_hash) return;
+  if (plan_ != nullptr && table.is_edge) {
+    std::ranges::move(PlanBinder::links_of(*plan_, *table.type, row.before.row),
+                      std::back_inserter(removed_links_));
+  }
   // Many may go: of what is gone, only where it was is kept.
   hash_.replace(*table.type, table.is_edge, &row.before.row, nullptr);
   row.before.row.values = {};
@@ -422,12 +428,14 @@ Status MutationBuilder::settle(Table& table, Row row, PendingRows::Table& out) {
     if (was_there && all_unique_tuples(type, before.row) != all_unique_tuples(type, *now))
       table.changes_tuples = true;
     change.row = *std::move(now);
+    // The count of derived edges could tell of a hidden node.
+    const auto counted = before.ordinal == kDerivedOrdinal && image_.is_restricted() ? 0U : 1U;
     if (was_there) {
       change.kind = ChangeKind::update;
       if (type.is_schemaless) note_kept_keys(before.row, change);
-      (table.is_edge ? counts_.edges_updated : counts_.nodes_updated) += 1;
+      (table.is_edge ? counts_.edges_updated : counts_.nodes_updated) += counted;
     } else {
-      (table.is_edge ? counts_.edges_inserted : counts_.nodes_inserted) += 1;
+      (table.is_edge ? counts_.edges_inserted : counts_.nodes_inserted) += counted;
     }
     BRAID_TRY(validate_row({type, change, before.ordinal}, poll_));
   }
@@ -437,6 +445,7 @@ Status MutationBuilder::settle(Table& table, Row row, PendingRows::Table& out) {
 }
 
 Result<BuiltChanges> MutationBuilder::finish() && {
+  if (plan_ != nullptr) BRAID_TRY(bind_to_plan());
   PendingRows pending(image_);
   pending.watch(poll_);
   bool is_searched = false;

@@ -25,6 +25,7 @@
 #include "braid/result.h"
 #include "storage/table/change_builder.h"
 #include "storage/table/image.h"
+#include "storage/table/plan_binder.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/rows_by_id.h"
 #include "storage/table/validators.h"
@@ -42,6 +43,8 @@ class MutationBuilder {
     std::uint64_t hash_salt = 0;
     /// Computes the vectors of inserts and updates. Null: that of a changed text is cleared.
     VectorSource* vectors = nullptr;
+    /// Whether the keys and foreign keys of the plan hold for the rows (plan_binder.h).
+    bool is_bound = true;
   };
   /// The image outlives the builder.
   MutationBuilder(const Image& image, const Options& options);
@@ -146,6 +149,8 @@ class MutationBuilder {
     std::map<std::size_t, RowNote> notes;
     /// The results of edit().
     std::vector<RowChange> edited;
+    /// The positions of those that may have changed a key or a foreign key.
+    std::vector<std::size_t> bound_edits;
     /// Whether an update gives a row other unique tuples.
     bool changes_tuples = false;
     std::shared_ptr<const NumberedRows> stored;
@@ -215,7 +220,15 @@ class MutationBuilder {
   /// Merges the edited rows into the settled ones.
   Status settle_edited(Table& table, PendingRows::Table& out);
 
+  /// Checks the keys of the plan, and derives the edges of its foreign keys (mutation_bindings.cc).
+  class Binding;
+  Status bind_to_plan();
+
   const Image& image_;
+  /// Null if the plan binds no row.
+  const schema::Bindings* plan_;
+  /// The removed edges that a foreign key may decide.
+  std::vector<PlanBinder::Link> removed_links_;
   VectorSource* vectors_;
   /// Those of the image. Null until assign_vectors() is first called.
   std::shared_ptr<VectorSource> stored_vectors_;

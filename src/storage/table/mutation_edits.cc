@@ -185,6 +185,17 @@ Result<std::uint64_t> MutationBuilder::edit(TableId table_id, std::string_view i
   if (!is_changed) return bytes;
   if (tuples != all_unique_tuples(*table.type, row)) table.changes_tuples = true;
   for (const Value& value : row.values) bytes += base::memory_of(value);
+  const auto is_bound = [&](const auto& assigned) {
+    return table.type->is_schemaless ||
+           plan_->has_property(table.type->properties[assigned.first].name);
+  };
+  const auto is_bound_member = [&](const auto& member) {
+    return plan_->has_property(member.first);
+  };
+  if (plan_ != nullptr && !table.is_edge &&
+      (std::ranges::any_of(changes.assigned, is_bound) ||
+       std::ranges::any_of(changes.members, is_bound_member)))
+    table.bound_edits.push_back(table.edited.size());
   table.edited.push_back({ChangeKind::update, stored->stamp, std::move(row)});
   if (!table.type->is_schemaless) return bytes;
   // edit_members() has left only the members that differ. Other values may be whole columns.

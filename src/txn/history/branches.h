@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 
 #include "braid/graph_types.h"
@@ -55,6 +56,8 @@ struct CommitView {
   /// A branch with the commit as its head.
   manifest::Branch branch;
   table::Image image;
+  /// The rows that the image has beyond the commit, on a private fork.
+  std::span<const table::ChangeSet> uncommitted = {};
 
   const table::SchemaVersion& version() const { return *root->catalogs->at(branch.catalog); }
 };

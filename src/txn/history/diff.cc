@@ -278,6 +278,15 @@ Result<std::shared_ptr<DiffCursor>> DiffCursor::open(const Store& store, const m
   BRAID_ASSIGN(CommitView first, view_of(store, root, from));
   BRAID_ASSIGN(CommitView second, view_of(store, root, to));
   if (merged != nullptr) second.image = *merged;
+  return open(store, root, std::move(first), std::move(second), selection, merged != nullptr);
+}
+
+Result<std::shared_ptr<DiffCursor>> DiffCursor::open(const Store& store, const manifest::Root& root,
+                                                     CommitView first, CommitView second,
+                                                     const DiffSelection& selection,
+                                                     bool is_merged) {
+  const Revision from = first.branch.head;
+  const Revision to = second.branch.head;
   std::unique_ptr<Withholding> withholding;
   if (selection.deletes_withheld_rows && store.rows != nullptr &&
       first.image.filter()->last_withheld() != Position{}) {
@@ -288,7 +297,7 @@ Result<std::shared_ptr<DiffCursor>> DiffCursor::open(const Store& store, const m
   auto views = std::make_unique<Owner::Views::element_type>(std::move(first), std::move(second));
   const auto& [earlier, later] = *views;
   BRAID_TRY(check_type_names(selection, earlier.image.schema(), later.image.schema()));
-  BRAID_ASSIGN(WrittenRows written, merged != nullptr
+  BRAID_ASSIGN(WrittenRows written, is_merged
                                         ? WrittenRows::for_preview(store, root, earlier, later)
                                         : WrittenRows::for_diff(store, root, earlier, later));
   const auto owner =

@@ -84,6 +84,10 @@ class DiffCursor {
                                                   const Revision& from, const Revision& to,
                                                   const DiffSelection& selection,
                                                   const table::Image* merged = nullptr);
+  /// The same for two views. `is_merged`: the image of `second` is such a result.
+  static Result<std::shared_ptr<DiffCursor>> open(const Store& store, const manifest::Root& root,
+                                                  CommitView first, CommitView second,
+                                                  const DiffSelection& selection, bool is_merged);
 
   /// Without rows and totals.
   const Diff& summary() const { return summary_; }

@@ -235,7 +235,7 @@ Result<WrittenRows> WrittenRows::for_merge(const Store& store, const manifest::R
                                            const CommitView& from, const CommitView& to,
                                            std::uint64_t id_bytes_max) {
   BRAID_ASSIGN(const auto own, own_commits_of(store, root, from, to));
-  if (!own) return between(store, root, from, to, id_bytes_max);
+  if (!own || !to.uncommitted.empty()) return between(store, root, from, to, id_bytes_max);
   WrittenRows rows(store, from, to);
   rows.common_ = &from.image.schema();
   BRAID_TRY(walk_own_commits(store, *own, [&](const log::Record& record) -> Result<bool> {
@@ -292,6 +292,16 @@ Status WrittenRows::add_commits(const manifest::Root& root, std::uint64_t id_byt
   BRAID_ASSIGN(const Revision common,
                walk_to_common_ancestor(*store_, from_->branch.head, to_->branch.head, add));
   if (common) common_ = &from_->version().as_of(common->position).catalog->schema();
+  for (const table::ChangeSet& changes : to_->uncommitted) {
+    hash_change_.reset();
+    common_ = &from_->image.schema();
+    for (const table::TableChanges& table : changes.tables) {
+      extents_[table.table].rows += table.rows.size();
+      extents_[table.table].removed += table.rows.size();
+      for (const table::RowChange& change : table.rows)
+        BRAID_TRY(add_id(table.table, change.row.id));
+    }
+  }
   return Unit{};
 }
 

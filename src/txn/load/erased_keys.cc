@@ -32,10 +32,10 @@ std::uint64_t hash_of_name(std::uint64_t salt, TableId table, std::string_view l
 
 /// How a file names a row.
 struct KeyedName {
-  KeyedName(NodeKinds& kinds, const RowFields& row, bool is_edge)
-      : kind(is_edge ? nullptr : kinds.of(row)) {
+  KeyedName(const schema::Bindings& kinds, const RowFields& row, bool is_edge)
+      : kind(is_edge ? nullptr : row.kind(kinds)) {
     if (row.type().is_schemaless) label = kind != nullptr ? kind->label : row.label();
-    if (kind != nullptr && !kind->key.empty()) key = kind->key_of(row);
+    if (kind != nullptr && !kind->key.empty()) key = row.key(*kind);
   }
 
   const NodeKind* kind;
@@ -147,7 +147,7 @@ class ErasedRows {
   const table::Image& source_;
   const table::Image& target_;
   std::uint64_t salt_;
-  NodeKinds kinds_;
+  schema::Bindings kinds_;
   /// The hashes are in ascending order.
   std::vector<std::uint64_t> hashes_;
   /// For the loaded nodes that have the id of an erased one: whether they are left out.

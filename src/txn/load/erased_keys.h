@@ -27,7 +27,7 @@ class SuppliedKeys {
 
  private:
   std::uint64_t salt_;
-  NodeKinds kinds_;
+  schema::Bindings kinds_;
   std::set<RowKind> supplied_;
   /// The types of some source are not known.
   bool supplies_any_ = false;

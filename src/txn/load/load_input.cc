@@ -212,7 +212,8 @@ class SourceReader {
         if (mapper_.has_implied_label()) with_implied_label_.insert(index_);
         const InputOptions& planned = mapper_.planned().options;
         target_.planned.tables[index_] = {name_, planned,
-                                          !planned.type.empty() || mapper_.has_implied_label()};
+                                          !planned.type.empty() || mapper_.has_implied_label(),
+                                          input.options.id_column.find(',') != std::string::npos};
         if (planned.create_nodes) creating_nodes_[index_] = planned;
       } else {
         BRAID_TRY(read_records(std::move(each.records), input.options));

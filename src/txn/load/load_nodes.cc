@@ -154,7 +154,7 @@ class NodeCreator {
 
   const LoadTarget& target_;
   const table::Image& image_;
-  NodeKinds kinds_{target_.schema, target_.planned.plan};
+  const schema::Bindings kinds_{target_.schema, target_.planned.plan};
   /// Includes the new nodes.
   table::SpillMap loaded_;
   /// New nodes that are not yet among the rows, and the source that first names them.

@@ -16,9 +16,11 @@
 #include "txn/history/branches.h"
 #include "txn/history/topologies.h"
 #include "txn/history/visible_domains.h"
+#include "txn/load/adopted_loads.h"
 #include "txn/load/load_checks.h"
 #include "txn/load/load_endpoints.h"
 #include "txn/load/load_input.h"
+#include "txn/load/load_memory.h"
 #include "txn/load/load_pieces.h"
 #include "txn/load/load_retry.h"
 #include "txn/load/load_vectors.h"
@@ -46,47 +48,12 @@ table::WriteMode write_mode_of(LoadMode mode) {
   return table::WriteMode::append;
 }
 
-// Parts of the memory that a load may take: for rows that wait, pieces that are being built, sorted
-// records, the ids of nodes, keys of the footprint.
-constexpr std::uint64_t kBaseBytes = std::uint64_t{16} << 20;  // of the process, whatever it loads
-static_assert(kBaseBytes < kLoadMemoryBytesMin);
-constexpr std::uint64_t kShares = 16;
-constexpr std::uint64_t kRowsShare = 3;
-constexpr std::uint64_t kPiecesShare = 6;
-constexpr std::uint64_t kSortedShare = 2;
-constexpr std::uint64_t kIdsShare = 3;
-constexpr std::uint64_t kKeysShare = 1;
-static_assert(kRowsShare + kPiecesShare + kSortedShare + kIdsShare + kKeysShare < kShares);
-// For a step before or after the pieces.
-constexpr std::uint64_t kStepShare = kPiecesShare + kSortedShare + kIdsShare;
-
-std::uint64_t share_of(const LoadOptions& options, std::uint64_t shares) {
-  return (options.memory_bytes - kBaseBytes) / kShares * shares;
-}
-
 // A key of the footprint with its memory.
 constexpr std::uint64_t kKeyBytes = 112;
 // So few rows are built at once, unless they are large.
 constexpr std::size_t kPieceRowsMin = 16'384;
 // More rows are built faster in pieces, however much memory there is.
 constexpr std::size_t kOnePieceRowsMax = 262'144;
-
-StepLimits step_limits(const Writer& writer, const LoadOptions& options, const base::Budget& budget,
-                       ProgressCounter& stages) {
-  const std::uint64_t bytes = share_of(options, kStepShare);
-  const std::uint64_t forced_bytes = writer.options().load.rows_bytes;
-  return {bytes, forced_bytes != 0 ? forced_bytes : bytes / 8 * 7, writer.env().random.u64(),
-          [&writer, &budget]() -> Status {
-            BRAID_TRY(budget.poll());
-            return writer.check_open();
-          },
-          stages};
-}
-
-std::uint64_t waiting_rows_bytes(const Writer& writer, const LoadOptions& options) {
-  const std::uint64_t forced_bytes = writer.options().load.rows_bytes;
-  return forced_bytes != 0 ? forced_bytes : share_of(options, kRowsShare);
-}
 
 /// A load that has been read and parsed: prepared and committed as often as it takes.
 class LoadAttempts {
@@ -139,6 +106,18 @@ class LoadAttempts {
       outcome.receipt.counts = staged.built.counts;
     }
     return outcome;
+  }
+
+  /// Lets a refresh try the rows before they are stored. Returns false if they are not to be.
+  Result<bool> rehearse(const table::Image& image) {
+    RefreshLoad* const refresh = planned_.refresh();
+    if (refresh == nullptr || !refresh->rehearses() || grown_ != nullptr) return true;
+    BRAID_TRY(complete_rows(image));
+    const schema::NamedList& stored = image.schema().document().named;
+    BRAID_ASSIGN(const schema::NamedList plan, planned_.plan_after(stored));
+    if (!is_one_piece(image) || plan != stored) return true;
+    BRAID_ASSIGN(table::BuiltChanges built, build_in_memory(image));
+    return refresh->rehearse(std::move(built.changes));
   }
 
   /// Builds all rows at once, in memory.
@@ -326,9 +305,10 @@ class LoadAttempts {
       change.reliance = commit::Reliance::kAnyRow;
     BRAID_TRY(planned_.store(writer_, image, grown_, change));
     BRAID_ASSIGN(const auto marks, inputs_.marks());
-    change.build = [marks, rows = all_, build = build_, reads = planned_.reads(), &budget = budget_,
-                    grown = grown_, kept_alive = catalog_,
-                    gaps = vector_gaps_](const table::Image& of) {
+    table::Footprint reads = planned_.reads();
+    if (grown_ == nullptr) reads.add(planned_.key_reads(image));
+    change.build = [marks, rows = all_, build = build_, reads, &budget = budget_, grown = grown_,
+                    kept_alive = catalog_, gaps = vector_gaps_](const table::Image& of) {
       Result<table::BuiltChanges> built =
           table::build_changes(*rows, build, of, [&budget] { return budget.poll(); });
       if (built) built->footprint.add(reads);
@@ -503,6 +483,8 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   const bool is_alone = root->branches.size() == 1 && !forking;
   PlannedRows planned{rows, bad_rows, limits, write_mode_of(options.mode), is_alone, true, refresh};
   planned.folder = writer.options().folder;
+  planned.id_basis = {writer.store().graph, root->catalogs->first_names()};
+  planned.sources = [&] { return merge::sources_of(writer.store(), {root, branch, image}); };
   BRAID_TRY(read_plan(options, image.schema(), planned));
   BRAID_ASSIGN(
       batch.request_digest,
@@ -521,6 +503,9 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   BRAID_TRY(load.prepare_rows(image, bad_rows));
   // Lets the caller sync the skipped rows before the commit.
   if (options.skip_bad_rows) BRAID_TRY(progress.parsed_rows(0));
+  const Result<bool> goes_on = load.rehearse(image);
+  if (!goes_on) return load.fail_at_row(goes_on.error(), image, bad_rows);
+  if (!*goes_on) return Receipt{};
   auto outcome = options.dry_run ? load.dry_run(image, branch)
                                  : commit_rows(load, forking, batch, options, root, branch.head);
   if (outcome && refresh == nullptr) store_load_topologies(writer, options, rows.size(), counter);
@@ -576,7 +561,8 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
   BRAID_TRY(transaction.go_on());
   built->counts.vector_gaps = load.vector_gaps();
   BRAID_TRY(warn_of_gaps(load.vector_gaps(), bad_rows));
-  if (has_other_reads || (!planned.plan.empty() && !planned.tables.empty())) {
+  if (has_other_reads || planned.has_bindings ||
+      (!planned.plan.empty() && !planned.tables.empty())) {
     for (const schema::RecordType* type : all_tables(image.schema()))
       built->footprint.tables.push_back(type->id);
   }

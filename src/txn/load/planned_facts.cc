@@ -114,6 +114,12 @@ Result<schema::NamedList> with_facts(schema::NamedList list, const PlannedRows& 
         .with("remedy", "convert the amounts, and load the files again");
   }
   BRAID_ASSIGN(list, schema::with_plan(std::move(list), load.new_units));
+  for (const std::string& label : load.confirmed_edges) {
+    schema::NamedList note;
+    note.push_back(schema::load_declaration(true, label));
+    note.edit(0).clauses.push_back({"confirmed"});
+    BRAID_ASSIGN(list, schema::with_plan(std::move(list), note));
+  }
   for (const auto& [label, is_undirected] : load.changed_directions) {
     schema::NamedDeclaration plan = schema::load_declaration(true, label);
     const auto found = std::ranges::find(list, plan.name, &schema::NamedDeclaration::name);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "storage/schema/parser.h"
+#include "storage/table/conflict_terms.h"
 #include "txn/load/planned_facts.h"
 #include "txn/load/refresh_load.h"
 #include "txn/write/writer.h"
@@ -50,7 +51,7 @@ Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive(
   if (rows_.refresh != nullptr) return derive_for_refresh(image);
   if (rows_.first_created)
     return std::make_shared<const table::DerivedEdges>(table::DerivedEdges{*rows_.first_created});
-  if (std::exchange(is_repeated_, true) && !rows_.tables.empty()) {
+  if (std::exchange(is_repeated_, true) && (!rows_.tables.empty() || rows_.has_bindings)) {
     BRAID_TRY(drop_derived());
     BRAID_TRY(rows_.follow(image.schema()));
     BRAID_TRY(apply_keys(rows_, image));
@@ -76,12 +77,35 @@ Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive_for_r
   return std::shared_ptr<const table::DerivedEdges>(derived_);
 }
 
+table::Footprint PlannedAttempts::key_reads(const table::Image& image) const {
+  table::Footprint reads;
+  for (const std::string& label : rows_.keyed_labels) {
+    const NodeKind* const kind = image.schema().bindings().find(label);
+    if (kind == nullptr || rows_.refresh != nullptr) continue;
+    const auto has_other_id = [kind](const table::RowImage& row) {
+      const RowFields node(*kind->type, row);
+      const std::string key = node.has_label(kind->label) ? node.key(*kind) : "";
+      return !key.empty() && row.id != key && row.id != kind->prefix + key;
+    };
+    table::Predicate& read = reads.predicates.emplace_back(table::Predicate{
+        kind->type->id,
+        [has_other_id](auto rows) { return std::ranges::any_of(rows, has_other_id); }});
+    if (kind->type->is_schemaless) read.terms.push_back({table::label_term(read.table, label)});
+  }
+  return reads;
+}
+
+Result<schema::NamedList> PlannedAttempts::plan_after(const schema::NamedList& stored) const {
+  BRAID_ASSIGN(schema::NamedList all, schema::with_plan(stored, rows_.given));
+  return with_facts(std::move(all), rows_);
+}
+
 Status PlannedAttempts::store(const Writer& writer, const table::Image& image,
                               const LoadSchema* grown, commit::PreparedChange& change) const {
   if (!reads_.predicates.empty() || (derived_ != nullptr && !derived_->removed.empty()))
     change.reliance = commit::Reliance::kAnyRow;
-  const bool adds_nothing =
-      rows_.given.empty() && rows_.new_units.empty() && rows_.changed_directions.empty();
+  const bool adds_nothing = rows_.given.empty() && rows_.new_units.empty() &&
+                            rows_.changed_directions.empty() && rows_.confirmed_edges.empty();
   if (grown == nullptr && (adds_nothing || image.is_restricted())) return Unit{};
   BRAID_ASSIGN(const auto root, writer.root());
   if (grown != nullptr &&
@@ -91,8 +115,7 @@ Status PlannedAttempts::store(const Writer& writer, const table::Image& image,
   const schema::Catalog& previous = *root->catalogs->at(change.token.catalog)->catalog;
   const schema::Catalog& types = grown != nullptr ? *grown->catalog() : previous;
   const schema::NamedList& stored = types.schema().document().named;
-  BRAID_ASSIGN(schema::NamedList all, schema::with_plan(stored, rows_.given));
-  BRAID_ASSIGN(all, with_facts(std::move(all), rows_));
+  BRAID_ASSIGN(const schema::NamedList all, plan_after(stored));
   if (grown == nullptr && all == stored) return Unit{};
   BRAID_ASSIGN(const schema::Catalog next,
                types.with_named(all, std::max(types.next_id(), root->catalogs->next_id())));

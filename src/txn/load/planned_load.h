@@ -26,10 +26,17 @@ class PlannedAttempts {
   /// Leaves only the rows that were read.
   Status drop_derived();
   /// Whether the rows hold only for the image that derive() saw.
-  bool is_active() const { return !rows_.plan.empty() && !rows_.tables.empty(); }
+  bool is_active() const {
+    return rows_.has_bindings || (!rows_.plan.empty() && !rows_.tables.empty());
+  }
   /// Null unless it is a refresh.
-  const RefreshLoad* refresh() const { return rows_.refresh; }
+  /// The declarations with what this load adds to the plan.
+  Result<schema::NamedList> plan_after(const schema::NamedList& stored) const;
+  RefreshLoad* refresh() const { return rows_.refresh; }
   const table::Footprint& reads() const { return reads_; }
+  /// Finds a concurrent write that gives a node one of the new keys under an id that does not
+  /// follow from it. Other writers of those keys meet the load at its ids.
+  table::Footprint key_reads(const table::Image& image) const;
   /// Lets the change store the plan, unless its caller has row rules: it would steer the loads of
   /// others. It also stores the catalog of `grown`, unless that is null.
   Status store(const Writer& writer, const table::Image& image, const LoadSchema* grown,

@@ -17,6 +17,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/ascii.h"
+#include "base/util/quoting.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/written_time.h"
 #include "txn/load/planned_rows.h"
@@ -385,15 +386,97 @@ class RowMatcher {
       BRAID_ASSIGN(row.id, take(row, second(text)));
     }
     ++(row.id ? type.updated : type.added);
-    if (row.id) return Unit{};
+    if (row.id) return check_confirmed(row, type);
     if (load_.mode == table::WriteMode::merge && load_.refresh == nullptr && type.stored > 0) {
       BRAID_TRY(check_renamed_column(fields, type));
       BRAID_TRY(check_date_orders(fields, type, text));
     }
     const std::string seed = prefix_of(fields, type, false) + fields.text_of(type.match);
     BRAID_ASSIGN(std::uint64_t number, map_.get({{}, seed, kNumber}));
-    BRAID_ASSIGN(row.id, unused_id(image_, row.type->id, seed, number));
+    BRAID_ASSIGN(row.id, id_of_pattern(row, type, number));
+    if (!row.id) {
+      BRAID_ASSIGN(row.id, table::unused_id(seed, number, id_test(image_, row.type->id)));
+    }
     return map_.set({{}, seed, kNumber}, number);
+  }
+
+  /// The id that MERGE derives for an edge with the columns of `match`, so that a load and a
+  /// statement on two branches make one edge.
+  Result<std::optional<std::string>> id_of_pattern(const table::RowWrite& row, const Type& type,
+                                                   std::uint64_t& attempt) {
+    if (!load_.id_basis || !row.is_edge || type.match.front() != schema::kPlanEndpoints[0] ||
+        image_.is_restricted() || (!knows_tables_ && tables_of(row).size() > 1))
+      return std::optional<std::string>();
+    const schema::Schema& schema = image_.schema();
+    if (!patterns_) patterns_.emplace(schema, *load_.id_basis);
+    table::PatternIds::Properties properties;
+    for (const std::string& name : type.match) {
+      const Value* const value = RowFields(row).find(name);
+      if (value != nullptr && !value->is_null()) properties.emplace_back(name, *value);
+    }
+    const schema::EdgeType& edges = *schema.edge_type(row.type->id);
+    const std::vector<std::string> labels{type.label};
+    std::string encoding = ">";
+    patterns_->append_row(encoding, {}, edges, edges.is_schemaless ? &labels : nullptr, properties);
+    patterns_->append_bound_node(encoding, schema.from_type(edges), row.src);
+    patterns_->append_bound_node(encoding, schema.to_type(edges), row.dst);
+    while (attempt < table::PatternIds::kAttempts) {
+      std::string id = patterns_->id_of(encoding, attempt++, 1).text();
+      BRAID_ASSIGN(const auto stored, image_.find(edges.id, id));
+      if (!stored) return std::optional(std::move(id));
+    }
+    return std::optional<std::string>();
+  }
+
+  /// Whether no source but the file's own has edges of the type.
+  Result<bool> is_only_source(std::size_t file, const Type& type) {
+    if (!load_.sources) return false;
+    BRAID_ASSIGN(const Suppliers all, load_.sources());
+    const StatedInput& stated = load_.places[file].stated;
+    const Source input{.name = stated.source, .readings = {stated.reading}, .types = {type.label}};
+    const std::optional<std::uint64_t> own = find_source(all, input, /*is_refresh=*/false);
+    return std::ranges::none_of(all.by_id, [&](const auto& entry) {
+      return entry.first != own && entry.second.source.types.contains(type.label);
+    });
+  }
+
+  /// That no two edges of one file had the same endpoints does not show that an edge of another
+  /// file is a newer version, and no second payment.
+  Status check_confirmed(const table::RowWrite& row, const Type& type) {
+    const std::size_t file = load_.rows.current_file();
+    if (!row.is_edge || load_.refresh != nullptr || load_.mode == table::WriteMode::overwrite ||
+        !std::ranges::equal(type.match, schema::kPlanEndpoints) ||
+        schema::find_clause(type.plan, "confirmed") != nullptr || cleared_.contains(file))
+      return Unit{};
+    if (load_.table_in(file)->confirms_endpoints) {
+      load_.confirmed_edges.insert(type.label);
+      return Unit{};
+    }
+    BRAID_ASSIGN(const auto stored, image_.row(row.type->id, *row.id));
+    bool loses_value = false;
+    const auto compare = [&](const std::string& name, const Value& value) {
+      const Value* const given = RowFields(row).find(name);
+      loses_value = loses_value || (given != nullptr && key_text_of(given) != key_text_of(&value));
+    };
+    if (stored) RowFields(*row.type, stored->row).for_each_value(compare);
+    if (!loses_value) return Unit{};
+    BRAID_ASSIGN(const bool is_own, is_only_source(file, type));
+    cleared_.insert(file);
+    if (is_own) return Unit{};
+    const auto column_of = [&](const char* word, const char* usual) {
+      const auto arguments = schema::arguments_of(type.plan, word);
+      return arguments.empty() ? usual : arguments.front();
+    };
+    return Error(ErrorCode::key_conflict,
+                 fmt::format("a row would overwrite a {} edge of another source, with which it "
+                             "shares only its endpoints",
+                             type.label))
+        .with("file", load_.table_in(file)->name)
+        .with("remedy",
+              fmt::format("use <mode append> for further edges; if two nodes have only one such "
+                          "edge, confirm that once with <id_column '{}'>"_refs,
+                          base::hint_name(column_of("from", "from") + ',' + column_of("to", "to"),
+                                          "FROM,TO")));
   }
 
   /// Fails if the row has a stored version, were one of its columns the one that it lacks.
@@ -480,6 +563,9 @@ class RowMatcher {
   std::uint64_t row_count_ = 0;
   std::uint64_t stored_count_ = 0;
   bool has_unpaired_ = false;
+  std::optional<table::PatternIds> patterns_;
+  /// The files that may update edges by their endpoints.
+  std::set<std::size_t> cleared_;
   /// Only of a refresh: the labels without a plan, and the files of Braid's own records.
   std::set<std::string> labels_;
   std::map<std::size_t, PlannedTable> records_;

@@ -10,9 +10,9 @@
 
 #include "base/util/hash.h"
 #include "formats/input/tabular/mapping/cells.h"
-#include "formats/input/tabular/mapping/column_profile.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/conflict_terms.h"
+#include "storage/table/plan_binder.h"
 #include "txn/load/planned_foreign_key.h"
 #include "txn/load/planned_rows.h"
 #include "txn/load/refresh_load.h"
@@ -39,7 +39,7 @@ class ReferenceEdges {
         map_(load.limits.seed, load.limits.map_bytes) {}
 
   Status run(table::Footprint& reads) {
-    BRAID_ASSIGN(references_, resolve_references(load_, image_, kinds_));
+    BRAID_ASSIGN(references_, resolve_references(load_, image_, kinds_, stored_));
     if (references_.empty()) return Unit{};
     BRAID_TRY(load_.limits.progress.begin("matching foreign keys"));
     BRAID_TRY(note_loaded_edges());
@@ -50,10 +50,8 @@ class ReferenceEdges {
       if (kind != nullptr && kind->type == emptied.type) overwritten_.insert(kind);
     }
     BRAID_TRY(for_each_node(&ReferenceEdges::note_loaded_node));
-    for (const PlannedReference& each : references_) {
-      if (each.column != nullptr && (loaded_.contains(each.owner) || concerns_stored(each)))
-        BRAID_TRY(each.column->add_stored(image_, overwritten_.contains(each.target)));
-    }
+    if (std::ranges::any_of(references_, &PlannedReference::has_loaded_edges))
+      BRAID_TRY(rows_.for_each(true, std::bind_front(&ReferenceEdges::check_loaded_edge, this)));
     if (has_generated_ids_) BRAID_TRY(rows_.rewrite(SIZE_MAX, state_node_ids));
     if (updated_rows_ > kLookupsMax && !image_.is_restricted()) BRAID_TRY(sum_stored_edges());
     BRAID_TRY(for_each_node(&ReferenceEdges::settle_loaded));
@@ -89,13 +87,8 @@ class ReferenceEdges {
   /// The ids that the stored node with this key may have.
   Result<std::vector<std::string>> ids_of(const PlannedReference& reference,
                                           const std::string& key) {
-    if (reference.column != nullptr) {
-      BRAID_ASSIGN(std::string id, reference.column->id_before(key));
-      return std::vector<std::string>(id.empty() ? 0 : 1, id);
-    }
-    if (reference.has_guessed_key && !tabular::looks_like_number(key))
-      return std::vector<std::string>();
-    return lookup_.ids_of(*reference.target, key);
+    if (reference.targets != nullptr) return reference.targets->ids_before(key);
+    return table::ids_of_key(reference, key);
   }
 
   static void rely_on(const NodeKind& kind, table::Footprint& reads) {
@@ -103,16 +96,11 @@ class ReferenceEdges {
     if (kind.type->is_schemaless) all.terms.push_back({table::label_term(all.table, kind.label)});
   }
 
-  static std::string edge_text(const PlannedReference& reference, const std::string& node,
-                               const std::string& target) {
-    return fmt::format("{}\n{}\n{}\n{}{}", reference.name, reference.owner->label, node.size(),
-                       node, target);
-  }
-
   /// The stored edges of the reference, by their other ends.
   Result<std::multimap<std::string, table::RowImage>> edges_of(const PlannedReference& reference,
                                                                const std::string& node) const {
     std::multimap<std::string, table::RowImage> found;
+    if (reference.loses_edges) return found;
     const auto add = [&](const table::AdjacentEdge& edge) -> Status {
       BRAID_ASSIGN(table::StoredRow stored, image_.read(reference.table->id, edge.pointer));
       std::string other = reference.is_reversed ? stored.row.src : stored.row.dst;
@@ -126,38 +114,106 @@ class ReferenceEdges {
     return found;
   }
 
-  /// A pipeline may state the same edges itself, in this load or in the next.
+  /// Calls `visit(reference, owner, target)` for each foreign key that has edges of this type.
+  template <class Visit>
+  Status for_each_link(const table::RowWrite& edge, table::UnknownEndpoints unknown,
+                       const Visit& visit) {
+    BRAID_TRY(load_.limits.poll(edge.ordinal));
+    for (PlannedReference& each : references_) {
+      if (RowFields(edge).label() != each.name || (edge.type != each.table && !unknown.any()))
+        continue;
+      BRAID_TRY(each.is_reversed ? visit(each, edge.dst, edge.src)
+                                 : visit(each, edge.src, edge.dst));
+    }
+    return Unit{};
+  }
+
+  /// A pipeline may state the same edges itself, in this load or in the next. Of a stated edge and
+  /// a stored one with the same ends, the one with properties stays.
   Status note_loaded_edges() {
     std::vector<bool> is_repeated;
-    BRAID_TRY(
-        rows_.for_each(true, [&](table::RowWrite& edge, table::UnknownEndpoints unknown) -> Status {
-          BRAID_TRY(load_.limits.poll(edge.ordinal));
-          const PlannedTable* const table = load_.table_in(rows_.file_of(edge.ordinal));
-          const RowFields row(edge);
-          for (PlannedReference& each : references_) {
-            if (row.label() != each.name || (edge.type != each.table && !unknown.any())) continue;
-            each.has_loaded_edges = true;
-            if (table == nullptr || (edge.id && !table->has_matched_ids) ||
-                load_.mode == table::WriteMode::overwrite)
-              each.is_stated = true;
-            if (table == nullptr || load_.mode == table::WriteMode::overwrite) continue;
-            const std::string& node = each.is_reversed ? edge.dst : edge.src;
-            const std::string& target = each.is_reversed ? edge.src : edge.dst;
-            BRAID_TRY(map_.set({each.table->id, edge_text(each, node, target)}));
-            BRAID_ASSIGN(const auto stored, edges_of(each, node));
-            if (!stored.contains(target) || !row.names().empty()) continue;
-            is_repeated.resize(rows_.size());
-            is_repeated[edge.ordinal] = true;
-          }
+    BRAID_TRY(rows_.for_each(true, [&](table::RowWrite& edge, table::UnknownEndpoints unknown) {
+      const auto note = [&](PlannedReference& each, const std::string& node,
+                            const std::string& target) -> Status {
+        each.has_loaded_edges = true;
+        each.loses_edges = load_.mode == table::WriteMode::overwrite;
+        BRAID_TRY(map_.set({each.table->id, table::edge_seed(each, node, target)}));
+        BRAID_ASSIGN(auto stored, edges_of(each, node));
+        const auto same = stored.find(target);
+        if (same == stored.end()) return Unit{};
+        if (!has_values(RowFields(edge))) {
+          is_repeated.resize(rows_.size());
+          is_repeated[edge.ordinal] = true;
           return Unit{};
-        }));
+        }
+        if (edge.id == same->second.id || each.table->is_keyed()) return Unit{};
+        if (!has_values(RowFields(*each.table, same->second)))
+          return remove(*each.table, std::move(same->second.id));
+        return rows_.locate(table::edge_of_foreign_key(each).with("row", edge.ordinal));
+      };
+      return for_each_link(edge, unknown, note);
+    }));
     return is_repeated.empty() ? Unit{} : rows_.remove(is_repeated);
+  }
+
+  static bool has_values(const RowFields& edge) {
+    bool has_any = false;
+    edge.for_each_value([&](const std::string&, const Value&) { has_any = true; });
+    return has_any;
+  }
+
+  /// The keys that a node has after the load. They are absent unless it has the foreign key.
+  Result<std::optional<std::vector<std::string>>> final_keys(const PlannedReference& reference,
+                                                             const std::string& node) {
+    std::optional<std::vector<std::string>> keys;
+    BRAID_ASSIGN(const auto loaded, map_.get_text(keys_key(reference, node)));
+    if (loaded) {
+      keys.emplace();
+      for (base::ByteReader in(*loaded); in.remaining() > 0 && !in.failed();)
+        keys->emplace_back(in.bytes());
+      return keys;
+    }
+    BRAID_ASSIGN(const auto stored, image_.row(reference.owner->type->id, node));
+    if (stored && RowFields(*reference.owner->type, stored->row).has_label(reference.owner->label))
+      keys = RowFields(*reference.owner->type, stored->row).keys(reference.column);
+    return keys;
+  }
+
+  /// A stated edge must be one that the foreign key gives.
+  Status check_loaded_edge(table::RowWrite& edge, table::UnknownEndpoints unknown) {
+    const auto check = [&](const PlannedReference& each, const std::string& node,
+                           const std::string& target) -> Status {
+      BRAID_ASSIGN(const auto keys, final_keys(each, node));
+      if (!keys) return Unit{};
+      for (const std::string& key : *keys) {
+        BRAID_ASSIGN(const auto named, find_target(each, key));
+        if (named.first == target) return Unit{};
+      }
+      BRAID_ASSIGN(const std::uint64_t state, map_.get({{}, target, each.target->number}));
+      BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, *each.target, target));
+      if (state < kLoaded && !is_stored) return Unit{};
+      return rows_.locate(table::edge_of_foreign_key(each).with("row", edge.ordinal));
+    };
+    return for_each_link(edge, unknown, check);
+  }
+
+  Status note_keys(const PlannedReference& reference, const RowFields& node,
+                   const std::string& id) {
+    const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
+    if (load_.mode == table::WriteMode::merge &&
+        std::ranges::any_of(reference.column.key, is_absent)) {
+      BRAID_ASSIGN(const auto stored, image_.find(reference.owner->type->id, id));
+      if (stored) return Unit{};
+    }
+    base::ByteWriter keys;
+    for (const std::string& key : node.keys(reference.column)) keys.bytes(key);
+    return map_.set_text(keys_key(reference, id), keys.view());
   }
 
   Status for_each_node(NodeStep step) {
     return rows_.for_each(false, [&](table::RowWrite& node, table::UnknownEndpoints) -> Status {
       BRAID_TRY(load_.limits.poll(node.ordinal));
-      const NodeKind* const kind = kinds_.of(RowFields(node));
+      const NodeKind* const kind = RowFields(node).kind(kinds_);
       if (kind == nullptr) return Unit{};
       if (!node.type->is_keyed())
         return (this->*step)(node, *kind, node.id ? *node.id : node.fresh_id);
@@ -170,10 +226,12 @@ class ReferenceEdges {
                           const std::string& id) {
     has_generated_ids_ = has_generated_ids_ || (!node.id && !node.type->is_keyed());
     if (load_.mode == table::WriteMode::overwrite) overwritten_.insert(&kind);
-    loaded_.insert(&kind);
-    for (const PlannedReference& each : references_) {
-      if (each.column != nullptr && each.target == &kind)
-        BRAID_TRY(each.column->add_loaded(RowFields(node), id, load_.mode));
+    for (PlannedReference& each : references_) {
+      if (each.owner == &kind && each.has_loaded_edges)
+        BRAID_TRY(note_keys(each, RowFields(node), id));
+      if (each.targets == nullptr || each.target != &kind) continue;
+      BRAID_ASSIGN(const bool is_other, each.targets->add_loaded(RowFields(node), id, load_.mode));
+      each.has_other_targets = each.has_other_targets || is_other;
     }
     bool is_stored = false;
     if (load_.mode != table::WriteMode::append) {
@@ -190,9 +248,13 @@ class ReferenceEdges {
                                                    const std::string& key) {
     const NodeKind& kind = *reference.target;
     BRAID_ASSIGN(std::vector<std::string> ids, ids_of(reference, key));
-    if (reference.column != nullptr) {
-      BRAID_ASSIGN(const std::string id, reference.column->id_after(key));
-      return std::pair(id, id != (ids.empty() ? "" : ids.front()));
+    bool is_lost = false;
+    if (reference.targets != nullptr) {
+      if (overwritten_.contains(&kind)) ids.clear();
+      BRAID_ASSIGN(std::string id, reference.targets->id_after(key, ids));
+      const bool is_other = std::ranges::count(ids, id) == 0;
+      if (!id.empty()) return std::pair(std::move(id), is_other);
+      is_lost = !std::exchange(ids, {}).empty();
     }
     for (std::string& id : ids) {
       BRAID_ASSIGN(std::uint64_t state, map_.get({{}, id, kind.number}));
@@ -203,14 +265,21 @@ class ReferenceEdges {
       }
       if (state >= kStored) return std::pair(std::move(id), state == kAdded);
     }
-    if (load_.refresh == nullptr) return std::pair(std::string(), false);
-    BRAID_ASSIGN(const auto id, load_.refresh->find_in_target(load_, kind, key));
+    if (load_.refresh == nullptr || is_lost) return std::pair(std::string(), is_lost);
+    BRAID_ASSIGN(const auto id,
+                 load_.refresh->find_in_target(load_, kind, reference.referred, key));
     return std::pair(id.value_or(""), false);
   }
 
   table::SpillMap::Key sum_key(const PlannedReference& reference, std::string_view node) const {
     return {reference.table->id, node,
             UINT32_MAX - static_cast<std::uint32_t>(&reference - references_.data())};
+  }
+
+  table::SpillMap::Key keys_key(const PlannedReference& reference, std::string_view node) const {
+    table::SpillMap::Key key = sum_key(reference, node);
+    key.table = reference.owner->type->id;
+    return key;
   }
 
   /// Adds up the hashes of each node's targets, which shows the nodes that need nothing.
@@ -242,21 +311,20 @@ class ReferenceEdges {
     for (const PlannedReference& each : references_) {
       if (each.owner != &kind) continue;
       BRAID_ASSIGN(std::uint64_t sum, map_.get(sum_key(each, id)));
-      for (const std::string& key : each.keys_in(node, nullptr)) {
+      for (const std::string& key : node.keys(each.column)) {
         BRAID_ASSIGN(const auto target, find_target(each, key));
         sum -= base::xxh3_128(target.first).low;
       }
       const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
-      if (sum != 0 || std::ranges::any_of(each.properties, is_absent)) return false;
+      if (sum != 0 || each.loses_edges || std::ranges::any_of(each.column.key, is_absent))
+        return false;
     }
     return true;
   }
 
   Status settle_loaded(const table::RowWrite& row, const NodeKind& kind, const std::string& id) {
     const std::size_t file = rows_.file_of(row.ordinal);
-    const PlannedTable* const table = load_.table_in(file);
-    if (table == nullptr || std::ranges::count(references_, &kind, &PlannedReference::owner) == 0)
-      return Unit{};
+    if (kind.references.empty()) return Unit{};
     if (has_sums_) {
       BRAID_ASSIGN(const bool needs_nothing, is_settled(RowFields(row), kind, id));
       if (needs_nothing) return Unit{};
@@ -270,11 +338,11 @@ class ReferenceEdges {
     const RowFields node(row);
     const RowFields earlier = stored ? RowFields(*kind.type, stored->row) : node;
     for (PlannedReference& each : references_) {
-      if (each.owner != &kind || each.is_stated) continue;
+      if (each.owner != &kind) continue;
       Ids wanted;
       bool dangles = false;
       const auto keys =
-          each.keys_in(node, load_.mode == table::WriteMode::merge ? &earlier : nullptr);
+          node.keys(each.column, load_.mode == table::WriteMode::merge ? &earlier : nullptr);
       if (stored && image_.may_hide(each.target->type->id))
         BRAID_TRY(check_visible(each, earlier, keys, row.ordinal));
       for (const std::string& key : keys) {
@@ -283,22 +351,21 @@ class ReferenceEdges {
           wanted.insert(std::move(target.first));
         } else if (!std::exchange(dangles, true) && each.dangling_rows++ == 0) {
           BRAID_ASSIGN(const load::RowPlace place, rows_.place_of(row.ordinal));
-          each.first_dangling = {place, fmt::format("{}", fmt::join(each.properties, ", ")),
+          each.first_dangling = {place, fmt::format("{}", fmt::join(each.column.key, ", ")),
                                  tabular::excerpt_of(key)};
-          each.dangling_file = table->name;
+          each.dangling_file = rows_.files()[file];
         }
       }
       BRAID_TRY(settle(each, id, std::move(wanted), stored ? &earlier : nullptr,
-                       each.is_list(node) || each.is_list(earlier)));
+                       node.is_list(each.column) || earlier.is_list(each.column)));
     }
     return Unit{};
   }
 
   bool concerns_stored(const PlannedReference& reference) const {
-    return !reference.is_stated &&
-           (reference.is_new || extended_.contains(reference.target) ||
-            (reference.column != nullptr && loaded_.contains(reference.target)) ||
-            overwritten_.contains(reference.target) || overwritten_.contains(reference.owner));
+    return reference.is_new || reference.loses_edges || reference.has_other_targets ||
+           extended_.contains(reference.target) || overwritten_.contains(reference.target) ||
+           overwritten_.contains(reference.owner);
   }
 
   Status settle_stored(const schema::NodeType& type, const table::RowImage& stored) {
@@ -309,20 +376,20 @@ class ReferenceEdges {
       BRAID_ASSIGN(const std::uint64_t state, map_.get({{}, stored.id, each.owner->number}));
       if (state >= kLoaded) continue;
       const bool is_deleted = overwritten_.contains(each.owner);
-      bool is_concerned = each.is_new || is_deleted;
+      bool is_concerned = each.is_new || each.loses_edges || is_deleted;
       Ids wanted;
-      for (const std::string& key : each.keys_in(node, nullptr)) {
+      for (const std::string& key : node.keys(each.column)) {
         if (is_deleted) break;
         BRAID_ASSIGN(auto target, find_target(each, key));
         const bool is_lost =
             target.first.empty() && (target.second || overwritten_.contains(each.target));
         is_concerned = is_concerned || target.second || is_lost;
         if (is_lost && each.dangling_rows++ == 0)
-          each.first_dangling = {{0, 0}, each.properties.front(), tabular::excerpt_of(key)};
+          each.first_dangling = {{0, 0}, each.column.key.front(), tabular::excerpt_of(key)};
         if (!target.first.empty()) wanted.insert(std::move(target.first));
       }
       if (is_concerned)
-        BRAID_TRY(settle(each, stored.id, std::move(wanted), &node, each.is_list(node)));
+        BRAID_TRY(settle(each, stored.id, std::move(wanted), &node, node.is_list(each.column)));
     }
     return Unit{};
   }
@@ -346,7 +413,7 @@ class ReferenceEdges {
       if (std::ranges::none_of(references_, is_declared)) edges.merge(turned);
     }
     if (edges.empty()) return outdated;
-    for (const std::string& key : reference.keys_in(earlier, nullptr)) {
+    for (const std::string& key : earlier.keys(reference.column)) {
       BRAID_ASSIGN(const auto ids, ids_of(reference, key));
       for (const std::string& id : ids) {
         while (auto entry = edges.extract(id)) outdated.push_back(std::move(entry.mapped()));
@@ -402,7 +469,7 @@ class ReferenceEdges {
     for (const std::string& target : wanted) {
       if (reference.has_loaded_edges) {
         BRAID_ASSIGN(const bool is_loaded,
-                     map_.contains({type.id, edge_text(reference, node, target)}));
+                     map_.contains({type.id, table::edge_seed(reference, node, target)}));
         if (is_loaded) continue;
       }
       load::LoadRow edge;
@@ -420,10 +487,10 @@ class ReferenceEdges {
         outdated.pop_back();
       }
       if (!edge.id && !reference.is_first_load) {
-        // Without the target in the id, two branches that give one row different keys conflict.
         std::uint64_t number = 0;
-        BRAID_ASSIGN(edge.id, unused_id(image_, type.id,
-                                        edge_text(reference, node, is_list ? target : ""), number));
+        BRAID_ASSIGN(edge.id,
+                     table::unused_id(table::edge_seed(reference, node, is_list ? target : ""),
+                                      number, id_test(image_, type.id)));
       }
       if (type.is_schemaless && edge.assigned.empty()) {
         edge.assigned.emplace_back(schema::kTypeProperty, reference.name);
@@ -449,7 +516,7 @@ class ReferenceEdges {
   /// Under row rules, the edge to a hidden node could not follow its key.
   Status check_visible(const PlannedReference& reference, const RowFields& earlier,
                        const std::vector<std::string>& keys, std::size_t ordinal) {
-    for (const std::string& key : reference.keys_in(earlier, nullptr)) {
+    for (const std::string& key : earlier.keys(reference.column)) {
       if (std::ranges::count(keys, key) > 0) continue;
       // A missing node gives the same answer, which so reveals nothing.
       bool is_visible = false;
@@ -461,7 +528,7 @@ class ReferenceEdges {
       if (is_visible) continue;
       return Error(ErrorCode::denied,
                    fmt::format("{}.{} cannot change, because it refers to no node that you may see",
-                               reference.owner->label, reference.properties.front()))
+                               reference.owner->label, reference.column.key.front()))
           .with("row", ordinal)
           .with("remedy", "load this row as an actor without row rules");
     }
@@ -477,12 +544,11 @@ class ReferenceEdges {
   LoadRows& rows_;
   const table::Image& image_;
   table::DerivedEdges& derived_;
-  NodeKinds kinds_;
-  KeyLookup lookup_{image_, load_.limits};
+  const schema::Bindings kinds_;
+  table::NodeFinder stored_{image_, load_.finder_limits()};
   table::SpillMap map_;
   std::vector<PlannedReference> references_;
-  /// The kinds that the load has, those that gain nodes, and those that keep only the loaded ones.
-  std::set<const NodeKind*> loaded_;
+  /// The kinds that gain nodes, and those that keep only the loaded ones.
   std::set<const NodeKind*> extended_;
   std::set<const NodeKind*> overwritten_;
   load::BlockBuilder added_;
@@ -498,7 +564,7 @@ class ReferenceEdges {
 
 Status add_reference_edges(PlannedRows& load, const table::Image& image,
                            table::DerivedEdges& derived, table::Footprint& reads) {
-  return load.tables.empty() ? Unit{} : ReferenceEdges(load, image, derived).run(reads);
+  return ReferenceEdges(load, image, derived).run(reads);
 }
 
 }  // namespace braid::write

@@ -17,12 +17,18 @@
 
 #include "formats/input/warnings.h"
 #include "storage/schema/load_declaration.h"
+#include "storage/table/node_finder.h"
+#include "storage/table/pattern_ids.h"
 #include "txn/load/load_bad_rows.h"
 #include "txn/load/sources.h"
 
 namespace braid::write {
 
 class RefreshLoad;
+using schema::NodeKind;
+using schema::properties_of;
+using table::key_text_of;
+using table::RowFields;
 
 /// A file of a load that is not in Braid's own format.
 struct PlannedTable {
@@ -31,6 +37,10 @@ struct PlannedTable {
   InputOptions options;
   /// In a schemaless graph, all its rows have the same label or edge type.
   bool has_one_label = false;
+  /// The caller has named the endpoints as what identifies its edges.
+  bool confirms_endpoints = false;
+  /// apply_keys() has given its nodes their ids.
+  bool has_keyed_ids = false;
   /// Set by match_rows().
   bool has_own_ids = false;
   bool has_matched_ids = false;
@@ -63,9 +73,18 @@ struct PlannedRows {
   RefreshLoad* refresh = nullptr;
   /// WriterOptions::folder.
   std::string folder = {};
+  /// It is absent in a transaction, whose edges then get ids that MERGE would not derive.
+  std::optional<table::IdBasis> id_basis = {};
+  /// Reads the sources of the branch. It is null in a transaction.
+  std::function<Result<Suppliers>()> sources = nullptr;
   /// LoadOptions::plan, and that together with the branch's.
   schema::NamedList given = {};
   schema::NamedList plan = {};
+  /// Whether `plan` has a key or a foreign key.
+  bool has_bindings = false;
+  /// Whether apply_keys() has turned the endpoints into ids, and the labels that it has added to.
+  bool has_endpoint_ids = false;
+  std::set<std::string> keyed_labels = {};
   /// In an overwrite, the ordinal of the first node that the plan creates. They replace no others.
   std::optional<std::size_t> first_created = {};
   /// Both by LoadRows::file_of().
@@ -80,6 +99,7 @@ struct PlannedRows {
   /// What the plan lacks (planned_facts.h). The map says whether an edge type becomes undirected.
   schema::NamedList new_units = {};
   std::map<std::string, bool> changed_directions = {};
+  std::set<std::string> confirmed_edges = {};
 
   /// Sets `plan`.
   Status follow(const schema::Schema& schema);
@@ -89,11 +109,15 @@ struct PlannedRows {
   bool has_placeholder_ids(const PlannedTable& table) const;
   /// Whether new rows may keep generated ids, which are smaller and faster to write than hashes.
   Result<bool> is_first_load(const table::Image& image, TableId table) const;
+  table::NodeFinder::Limits finder_limits() const {
+    return {limits.seed, limits.map_bytes / 2, limits.go_on};
+  }
   /// Reports it once, however often the step is repeated.
   Status warn(const load::Warning& warning);
 };
 
-/// Gives nodes the ids of their `key`, also where they are endpoints.
+/// Gives nodes the ids of the stored nodes with their `key`, or new ids that follow from it, also
+/// where they are endpoints. `key_conflict` if a node with an id of its own repeats a key.
 Status apply_keys(PlannedRows& load, const table::Image& image);
 /// Gives rows without a key the ids of the stored rows that they `match`, or ids that every branch
 /// would give them.
@@ -106,96 +130,9 @@ Status add_reference_edges(PlannedRows& load, const table::Image& image,
 /// doubled or left unconnected.
 Status warn_of_unplanned(PlannedRows& load, const table::Image& image);
 
-// What the steps share.
-
-/// Reads a loaded or a stored row, typed or schemaless. It borrows the row.
-class RowFields {
- public:
-  explicit RowFields(const table::RowWrite& row) : type_(*row.type), loaded_(&row) {}
-  RowFields(const schema::RecordType& type, const table::RowImage& row)
-      : type_(type), stored_(&row) {}
-
-  const schema::RecordType& type() const { return type_; }
-  bool has_label(const std::string& wanted) const;
-  /// The first of them, the edge type, or the name of the type.
-  std::string_view label() const;
-  /// Null if the row does not state the property.
-  const Value* find(const std::string& property) const;
-  /// Requires: it is a loaded row.
-  std::vector<std::string> names() const;
-  /// Visits the name and the value of each property that is not null.
-  void for_each_value(const std::function<void(const std::string&, const Value&)>& visit) const;
-  /// The ids of both endpoints as one text. It is empty for a node.
-  std::string endpoints() const;
-  /// Equal for rows that have equal values. schema::kPlanEndpoints name the endpoints.
-  std::string text_of(std::span<const std::string> properties) const;
-
- private:
-  const Value* at(std::size_t index) const;
-
-  const schema::RecordType& type_;
-  const table::RowWrite* loaded_ = nullptr;
-  const table::RowImage* stored_ = nullptr;
-};
-
-/// As in an id, where 7, 7.0 and "7" are the same. Empty for a missing value.
-std::string key_text_of(const Value* value);
-/// The text of one member, or a JSON array of several. Empty if one is missing.
-std::string joined_key(std::span<const std::string> members);
-/// The first of the ids for `seed` from `number` on that no stored row has. Advances `number`.
-Result<std::string> unused_id(const table::Image& image, TableId table, std::string_view seed,
-                              std::uint64_t& number);
-/// The properties that these columns fill. Those that fill none keep their names.
-std::vector<std::string> properties_of(const schema::RecordType& type,
-                                       std::span<const std::string> columns);
-
-/// The nodes of one type or label.
-struct NodeKind {
-  std::string label;
-  const schema::NodeType* type = nullptr;
-  /// Empty unless the plan determines the ids.
-  std::vector<std::string> key = {};
-  bool is_prefixed = false;
-  /// Another branch could give the same id to another label, and a merge would join the nodes.
-  bool has_branch_prefix = false;
-  /// An id is the key, or this and the key.
-  std::string prefix = {};
-  /// From 1.
-  std::uint32_t number = 0;
-
-  /// Empty if the node lacks a member.
-  std::string key_of(const RowFields& node) const;
-};
-
-class NodeKinds {
- public:
-  NodeKinds(const schema::Schema& schema, const schema::NamedList& plan);
-  NodeKind* find(std::string_view label);
-  NodeKind* of(const RowFields& node);
-  const std::map<std::string, NodeKind, std::less<>>& all() const { return kinds_; }
-
- private:
-  std::map<std::string, NodeKind, std::less<>> kinds_;
-};
-
-/// Finds nodes by their keys.
-class KeyLookup {
- public:
-  KeyLookup(const table::Image& image, const StepLimits& limits)
-      : image_(image), limits_(limits), generated_(limits.seed, limits.map_bytes / 8) {}
-  /// The ids that the node may have, the likelier first.
-  Result<std::vector<std::string>> ids_of(const NodeKind& kind, const std::string& key);
-
- private:
-  /// Reads the nodes that statements have created, whose ids are not their keys.
-  Status add_generated(const NodeKind& kind);
-
-  const table::Image& image_;
-  const StepLimits& limits_;
-  std::set<const NodeKind*> scanned_;
-  table::SpillMap generated_;
-};
-
+/// Tells whether a row of the image has an id, even a hidden one. The image outlives the result.
+table::IsIdUsed id_test(const table::Image& image, TableId table);
+/// Whether the image has a node of the kind with this id.
 Result<bool> is_stored_as(const table::Image& image, const NodeKind& kind, const std::string& id);
 
 }  // namespace braid::write

@@ -4,6 +4,7 @@
 // Threads: one. No other refresh and no cleanup may run meanwhile.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "braid/refresh.h"
 #include "txn/load/adopted_loads.h"
 #include "txn/load/refresh_plan.h"
+#include "txn/load/unstored_version.h"
 
 namespace braid::merge {
 
@@ -39,6 +41,9 @@ class Refresh {
   Result<std::vector<RowDiff>> changed_rows() const;
   /// `target` is the branch of prepare(), or a new fork of it.
   Result<MergeResult> commit(std::string_view target, RevisionLock& lock);
+  /// Stores the versions of the tables that were loaded before `horizon`, as the first refresh
+  /// would, so that the commits of their loads can expire. It makes no commit on the branch.
+  Status keep_loads(std::string_view branch, Position horizon);
   /// Releases what no later refresh needs. Call it last, whatever has happened.
   Status release() const;
 
@@ -57,7 +62,7 @@ class Refresh {
   Result<bool> adopt_schema(const std::shared_ptr<const schema::Catalog>& catalog);
   Result<bool> replay_on_source(const VersionChange& change, bool is_of_target = false);
 
-  Result<bool> restore_versions(const history::CommitView& target);
+  Result<bool> restore_versions();
   Result<bool> replay_load(const manifest::Root& root, const PastLoad& load);
   Status adopt_loads(const manifest::Root& root, const std::vector<AdoptedLoad>& adopted);
   Status restore_base(const history::CommitView& target);
@@ -65,6 +70,10 @@ class Refresh {
   Result<bool> close_base();
   Status load(const history::CommitView& target, std::vector<LoadSource> sources,
               std::vector<LoadSource> requested, const write::RefreshLoad::Settings& settings);
+  void take_results(const write::RefreshLoad& rows);
+  /// See RefreshLoad::Settings::rehearse.
+  Result<bool> rehearse(const history::CommitView& target, const write::RefreshLoad& rows,
+                        table::ChangeSet changes);
   Status load_previous(const history::CommitView& target, const std::vector<LoadSource>& sources,
                        write::RefreshLoad::Settings settings);
   /// Deletes the rows, and stores the suppliers.
@@ -102,6 +111,11 @@ class Refresh {
   history::Revision before_;
   /// Absent if the inputs say nothing new.
   history::Revision after_;
+  bool is_rehearsed_ = false;
+  /// It takes the place of `after_` as long as the new version is not stored.
+  std::unique_ptr<UnstoredVersion> unstored_;
+  /// The conflicts for which the new version was not stored.
+  std::optional<MergeResult> refusal_;
 };
 
 }  // namespace braid::merge

@@ -13,6 +13,7 @@
 #include "storage/table/row_hash.h"
 #include "txn/load/erased_keys.h"
 #include "txn/load/loaded_inputs.h"
+#include "txn/load/planned_targets.h"
 
 namespace braid::write {
 
@@ -36,13 +37,19 @@ Result<bool> RefreshLoad::is_in_target(TableId table, std::string_view id) const
 
 Result<std::optional<std::string>> RefreshLoad::find_in_target(const PlannedRows& load,
                                                                const NodeKind& kind,
+                                                               const schema::KeyColumns& columns,
                                                                const std::string& key) {
   if (!target_kinds_) target_kinds_.emplace(target_.schema(), load.plan);
-  if (!target_keys_) target_keys_.emplace(target_, load.limits);
+  if (!target_keys_) target_keys_.emplace(target_, load.finder_limits());
   const NodeKind* const own = target_kinds_->find(kind.label);
   if (own == nullptr) return std::optional<std::string>();
-  BRAID_ASSIGN(std::vector<std::string> ids, target_keys_->ids_of(*own, key));
-  for (std::string& id : ids) {
+  if (!columns.key.empty()) {
+    BRAID_ASSIGN(std::vector<std::string> holders, target_keys_->find(columns, key));
+    if (holders.empty()) return std::optional<std::string>();
+    BRAID_ASSIGN(std::string id, first_holder(kind, columns, key, std::move(holders)));
+    return std::optional(std::move(id));
+  }
+  for (std::string& id : table::ids_of_key(*own, key)) {
     BRAID_ASSIGN(const bool is_stored, is_stored_as(target_, *own, id));
     if (is_stored) return std::optional(std::move(id));
   }

@@ -6,6 +6,7 @@
 // Threads: the caller of the load.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "base/util/hash.h"
+#include "braid/refresh.h"
 #include "txn/history/store.h"
 #include "txn/load/planned_rows.h"
 #include "txn/load/suppliers.h"
@@ -36,6 +38,11 @@ class RefreshLoad {
     bool is_previous = false;
     /// Those were loaded just before, under the names of these inputs.
     bool follows_previous = false;
+    /// It decides a cell that two sources have changed in different ways.
+    MergeStrategy strategy = MergeStrategy::kFail;
+    /// It gets the changed rows before they are stored, if they fit into memory, and returns
+    /// whether to store them. It may be null.
+    std::function<Result<bool>(const RefreshLoad&, table::ChangeSet)> rehearse = nullptr;
   };
 
   /// All arguments but `settings` outlive it. It updates `state`.
@@ -48,8 +55,9 @@ class RefreshLoad {
   /// Call it once the inputs are read. It refuses an input that may replace a source of another
   /// name with `bad_request` {reason, source}.
   Status choose_sources(const PlannedRows& load);
-  /// The id of the target's node with this key.
+  /// The id of the target's node that has this key in the columns, or as its id.
   Result<std::optional<std::string>> find_in_target(const PlannedRows& load, const NodeKind& kind,
+                                                    const schema::KeyColumns& columns,
                                                     const std::string& key);
   Result<bool> is_in_target(TableId table, std::string_view id) const;
   /// Whether one of the inputs has supplied the stored row, so that a similar row may update it.
@@ -63,6 +71,10 @@ class RefreshLoad {
   Status survey(PlannedRows& load, const table::Image& image);
   /// Adds a node without values for each endpoint that only the target has.
   Status borrow_endpoints(PlannedRows& load, const table::Image& image);
+  bool rehearses() const { return settings_.rehearse != nullptr; }
+  Result<bool> rehearse(table::ChangeSet rows) const {
+    return settings_.rehearse(*this, std::move(rows));
+  }
   void set_request(const base::Digest& digest) { request_ = digest; }
 
   // For the caller, after the load.
@@ -78,6 +90,7 @@ class RefreshLoad {
  private:
   static constexpr std::uint64_t kRowEntryBytes = 96;
   class SourceChoice;
+  class SharedCells;
   class Survey;
 
   std::uint64_t hash_of(std::string_view text) const;
@@ -86,6 +99,9 @@ class RefreshLoad {
   /// cannot tell a copy from a coincidence.
   Status report_shared_rows(PlannedRows& load,
                             const std::map<std::size_t, std::uint64_t>& counts) const;
+  /// Gives the cells that a source has not changed the values that others have set since. It fails
+  /// with `key_conflict` if two sources have changed a cell in different ways.
+  Status keep_changes_of_others(PlannedRows& load, const table::Image& image);
   /// `stored` is a hash of the rows that the inputs had.
   Status judge(PlannedRows& load, std::vector<std::string> doubts, std::uint64_t stored);
   /// Adds rows that come from no input.
@@ -103,8 +119,8 @@ class RefreshLoad {
   std::set<std::uint64_t> known_ids_;
   /// Those of them that end, because the source of an input takes their place.
   std::set<std::uint64_t> absorbed_;
-  std::optional<NodeKinds> target_kinds_;
-  std::optional<KeyLookup> target_keys_;
+  std::optional<schema::Bindings> target_kinds_;
+  std::optional<table::NodeFinder> target_keys_;
   std::optional<std::size_t> own_file_;
   bool is_surveyed_ = false;
   RowIds leaving_;

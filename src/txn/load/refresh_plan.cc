@@ -16,6 +16,12 @@ Result<MergePlan> plan_refresh(const history::Store& store, const history::Commi
                                const PlanContext& context) {
   BRAID_ASSIGN(const auto from, history::view_of(store, *target.root, versions.before));
   BRAID_ASSIGN(const auto to, history::view_of(store, *target.root, versions.after));
+  return plan_refresh(store, target, from, to, decisions, context);
+}
+
+Result<MergePlan> plan_refresh(const history::Store& store, const history::CommitView& target,
+                               const history::CommitView& from, const history::CommitView& to,
+                               Decisions decisions, const PlanContext& context) {
   decisions.is_refresh = true;
   BRAID_ASSIGN(MergePlan made, plan_replay(store, target, from, to, {}, decisions, context));
   made.result.base.reset();

@@ -20,6 +20,9 @@ struct RefreshedVersions {
 Result<MergePlan> plan_refresh(const history::Store& store, const history::CommitView& target,
                                const RefreshedVersions& versions, Decisions decisions,
                                const PlanContext& context);
+Result<MergePlan> plan_refresh(const history::Store& store, const history::CommitView& target,
+                               const history::CommitView& from, const history::CommitView& to,
+                               Decisions decisions, const PlanContext& context);
 
 /// The session of a manual refresh of these sources, without resolutions.
 MergeSession refresh_session(const RefreshedVersions& versions, std::vector<std::string> names);

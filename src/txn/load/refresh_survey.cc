@@ -585,6 +585,7 @@ class RefreshLoad::Survey {
 Status RefreshLoad::survey(PlannedRows& load, const table::Image& image) {
   if (std::exchange(is_surveyed_, true)) return Unit{};
   BRAID_TRY(load.limits.progress.begin("comparing"));
+  BRAID_TRY(keep_changes_of_others(load, image));
   return Survey(*this, load, image).run();
 }
 

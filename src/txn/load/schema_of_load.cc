@@ -13,6 +13,7 @@
 #include "base/env/random.h"
 #include "base/util/references.h"
 #include "storage/fragments/run_file.h"
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/parser.h"
 #include "storage/schema/printer.h"
 #include "storage/state/keys.h"
@@ -57,6 +58,7 @@ Status check_base_schema(const std::string& text, const schema::Catalog& stored)
 bool adds_or_widens(const SchemaChange& change, const schema::Schema& later) {
   using Kind = SchemaChange::Kind;
   if (change.before.starts_with("load ") || change.after.starts_with("load ")) return true;
+  if (change.before.starts_with("@key") && change.after.empty()) return true;  // see keeps_ids()
   if (change.kind == Kind::kAlter)
     return change.before.empty() && change.after.starts_with("@index");
   if (change.property.empty()) return change.kind == Kind::kAdd;
@@ -85,7 +87,7 @@ Status check_only_grows(const schema::Schema& earlier, const schema::Schema& lat
   }
   for (const schema::TypeRef type : schema::types_of(later)) {
     const schema::RecordType* const was = table::type_of(earlier, type->id);
-    if (was != nullptr && !schema::has_same_key(*was, *type.record)) {
+    if (was != nullptr && !schema::keeps_ids(*was, *type.record, later)) {
       return more_than_widening("the new key of " + type->name +
                                 " would change the ids of its rows")
           .with("type", type->name);
@@ -99,11 +101,17 @@ Status check_only_grows(const schema::Schema& earlier, const schema::Schema& lat
   return Unit{};
 }
 
-/// The branch's declarations, and the plans of `given` for other types. Its other plans may be old.
+/// The branch's declarations, and the plans of `given` for other types and for those that lose
+/// their `@key`. Its other plans may be old.
 schema::NamedList with_new_plans(const schema::Schema& stored, const schema::Schema& given) {
   schema::NamedList named = stored.document().named;
   for (const schema::NamedDeclaration& each : given.document().named) {
-    if (each.is_plan() && stored.named(each.name) == nullptr) named.push_back(each);
+    const schema::NodeType* const was = each.is_plan() ? stored.node_type(each.labels[0]) : nullptr;
+    const schema::NodeType* const is = was == nullptr ? nullptr : given.node_type(was->id);
+    const bool loses_key = is != nullptr && was->is_keyed() && !is->is_keyed() && !each.is_edge;
+    const auto earlier = std::ranges::find(named, each.name, &schema::NamedDeclaration::name);
+    if (loses_key && earlier != named.end()) named.erase(earlier.index());
+    if (each.is_plan() && (loses_key || stored.named(each.name) == nullptr)) named.push_back(each);
   }
   return named;
 }

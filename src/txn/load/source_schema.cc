@@ -8,6 +8,7 @@
 #include "base/value/convert.h"
 #include "storage/schema/default_value.h"
 #include "storage/schema/evolution.h"
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/parser.h"
 #include "storage/schema/printer.h"
 #include "storage/table/change_set.h"
@@ -98,7 +99,7 @@ bool keeps_rows(const schema::Schema& before, const schema::Schema& after) {
   return std::ranges::all_of(schema::types_of(after), [&](schema::TypeRef type) {
     const schema::RecordType* const was = table::type_of(before, type->id);
     if (was == nullptr) return true;
-    return schema::has_same_key(*was, *type.record) &&
+    return schema::keeps_ids(*was, *type.record, after) &&
            std::ranges::all_of(type->properties, [&](const schema::Property& property) {
              const schema::Property* const earlier = was->property(property.id);
              return earlier == nullptr || columnar::is_readable_as(earlier->type, property.type);

@@ -131,6 +131,22 @@ std::uint64_t hash_of_cell(std::string_view name, const Value& value) {
   return hash_value(value, hash_text(name, 0));
 }
 
+void set_property(table::RowWrite& row, const std::string& name, Value value) {
+  if (!row.type->is_schemaless) {
+    assigned_value(row, *row.type->property_index(name), {}) = std::move(value);
+    return;
+  }
+  Value& properties = assigned_value(row, schema::kPropertiesProperty, Value::Object());
+  Value::Object all = *properties.as<Value::Object>();
+  const auto place = std::ranges::lower_bound(all.names, name) - all.names.begin();
+  if (place == std::ssize(all.names) || all.names.begin()[place] != name) {
+    all.names.insert(all.names.begin() + place, name);
+    all.values.emplace(all.values.begin() + place);
+  }
+  all.values.begin()[place] = std::move(value);
+  properties = std::move(all);
+}
+
 void add_columns(std::uint64_t salt, const table::RowWrite& row, std::set<std::uint64_t>& columns) {
   for_each_column(salt, row, [&](std::uint64_t column, const std::string& /*name*/) {
     columns.insert(column);

@@ -24,6 +24,9 @@ std::uint64_t content_of(const table::RowWrite& row);
 std::uint64_t content_of(const schema::RecordType& type, const table::RowImage& row);
 std::uint64_t hash_of_cell(std::string_view name, const Value& value);
 
+/// Requires: a typed row has the property.
+void set_property(table::RowWrite& row, const std::string& name, Value value);
+
 /// Add to Supplier::columns.
 void add_columns(std::uint64_t salt, const table::RowWrite& row, std::set<std::uint64_t>& columns);
 void add_columns(std::uint64_t salt, const schema::RecordType& type, const table::RowImage& row,

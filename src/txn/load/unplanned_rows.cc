@@ -37,10 +37,7 @@ class UnplannedRows {
       const PlannedTable* const table = load_.table_in(file);
       const auto* const plan =
           schema::find_plan(load_.plan, first.is_edge, RowFields(first).label());
-      if (table == nullptr) {
-        BRAID_TRY(check_records(first, plan));
-        continue;
-      }
+      if (table == nullptr) continue;
       const StatedInput& stated = load_.places[file].stated;
       BRAID_TRY(
           check_doubled(sample, *table, plan, stated.source.empty() && !stated.reading.is_frame()));
@@ -192,19 +189,6 @@ class UnplannedRows {
                                                         plan.labels.front(), table.name));
     }
     return Unit{};
-  }
-
-  /// Records state their own edges, as in an export.
-  Status check_records(const table::RowWrite& node, const schema::NamedDeclaration* plan) {
-    const schema::LoadClause* const reference = schema::find_clause(plan, "reference");
-    if (reference == nullptr || load_.rows.size(true) > 0) return Unit{};
-    const std::string column = properties_of(*node.type, reference->arguments).back();
-    if (key_text_of(RowFields(node).find(column)).empty()) return Unit{};
-    return load_.warn({"unconnected_rows",
-                       fmt::format("records in Braid's own format give no {} edges; give the edges "
-                                   "in the same load, or load the rows as a table",
-                                   reference->arguments.front()),
-                       "", 0, column});
   }
 
   PlannedRows& load_;

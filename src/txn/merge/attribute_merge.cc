@@ -183,7 +183,7 @@ TypeDefinition merge_type(const TypeSlot& slot, AttributeMerger& merger) {
           all.list(&TypeDefinition::interfaces, kAlwaysRemoved),
           all.value(&TypeDefinition::endpoints),
           all.value(&TypeDefinition::cardinality),
-          all.ours->key,
+          all.theirs->key.empty() ? Tuple() : all.ours->key,  // see schema::keeps_ids()
           all.list(&TypeDefinition::uniques, is_removed),
           all.list(&TypeDefinition::indexes, is_removed),
           all.list(&TypeDefinition::interface_pairs, kAlwaysRemoved)};

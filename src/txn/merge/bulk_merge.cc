@@ -9,6 +9,7 @@
 #include "base/env/random.h"
 #include "storage/table/edge_tables.h"
 #include "txn/commit/committed_rows.h"
+#include "txn/merge/bound_draft.h"
 #include "txn/merge/row_merge.h"
 #include "txn/write/working_memory.h"
 
@@ -183,6 +184,41 @@ Status BulkMerge::check_all_sources(const schema::EdgeType& type, ChangeCheck& c
                                             });
 }
 
+// If both sides observe the plan, a fault needs a change of each, so the smaller one is enough.
+Status BulkMerge::check_bindings() {
+  if (draft_.plan() == nullptr) return Unit{};
+  Sides<std::uint64_t> written{};
+  for (const Side side : {kOurs, kTheirs}) {
+    for (const schema::NodeType& type : inputs_.of(side).schema().node_types())
+      written[side] += written_[side]->extent(type.id).rows;
+  }
+  const Side smaller = written[kOurs] <= written[kTheirs] ? kOurs : kTheirs;
+  const Sides<bool> is_unbound{false, lacks_bindings(inputs_.ours->schema(), draft_),
+                               lacks_bindings(inputs_.theirs->schema(), draft_)};
+  for (const Side side : {kOurs, kTheirs}) {
+    if (!is_unbound[side] && (side != smaller || is_unbound[opposite(side)])) continue;
+    for (const auto& [id, table] : tables_) {
+      if (table.type().is_edge) continue;
+      BRAID_ASSIGN(auto ids, changes_.candidates(inputs_, side, table.slot().types[side]));
+      BRAID_TRY(enter_unbound_rows(draft_, table, side, is_unbound[side], std::move(ids)));
+    }
+  }
+  return Unit{};
+}
+
+Result<bool> BulkMerge::breaks_bindings(const MergedRows& merged, const SideWrites& concurrent) {
+  Draft suspects(store_, merged);
+  if (suspects.plan() == nullptr) return false;
+  const bool is_unbound = lacks_bindings(inputs_.ours->schema(), suspects);
+  for (const auto& [id, table] : tables_) {
+    if (table.type().is_edge) continue;
+    history::IdMerge ids;
+    BRAID_TRY(concurrent.add_ids(merged, id, 0, ids));
+    BRAID_TRY(enter_unbound_rows(suspects, table, kOurs, is_unbound, std::move(ids)));
+  }
+  return !suspects.empty();
+}
+
 Status BulkMerge::choose_adopted_files() {
   std::vector<SourceFile*> adopted;
   for (auto& [table, files] : files_) {
@@ -219,6 +255,7 @@ Result<std::optional<Deadlock>> BulkMerge::plan(
   }
   BRAID_TRY(progress_.begin("checking constraints"));
   BRAID_TRY(cross_check(rows_, writes_of(kOurs), writes_of(kTheirs), draft_));
+  BRAID_TRY(check_bindings());
   BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve(draft_));
   BRAID_TRY(choose_adopted_files());
   return deadlock;
@@ -280,6 +317,10 @@ std::vector<TableId> BulkMerge::tables_read() const {
     read.insert({from, to});
     for (const schema::EdgeType* const counted : table::tables_with_same_source(schema, edges))
       read.insert(counted->id);
+  }
+  for (const schema::Reference& each : schema.bindings().references()) {
+    if (is_written(each.owner->type->id) || is_written(each.target->type->id))
+      read.insert({each.owner->type->id, each.target->type->id});
   }
   return {read.begin(), read.end()};
 }
@@ -353,6 +394,8 @@ Result<bool> BulkMerge::conflicts_with(const history::CommitView& earlier,
     BRAID_ASSIGN(const bool is_shared, has_merged_row(tables_.at(type->id), merged, concurrent));
     if (is_shared) return true;
   }
+  BRAID_ASSIGN(const bool is_unbound, breaks_bindings(merged, concurrent));
+  if (is_unbound) return true;
   Draft violations(store_, merged);
   BRAID_TRY(check_later_writes(merged, concurrent, writes_of(kTheirs), violations));
   if (draft_.empty()) return !violations.empty();

@@ -86,6 +86,10 @@ class BulkMerge {
   bool reads_all_rows(const schema::RecordType& ours) const;
   Result<bool> has_merged_row(const MergedTable& table, const MergedRows& merged,
                               const SideWrites& concurrent);
+  /// Enters the nodes that may break a key or a foreign key of the plan.
+  Status check_bindings();
+  /// Whether rows that ours wrote later would.
+  Result<bool> breaks_bindings(const MergedRows& merged, const SideWrites& concurrent);
   Status choose_adopted_files();
   /// Enters the rows and sources of the plan's draft into that of a later version of ours.
   Status enter_suspects(const MergedRows& merged, Draft& draft);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/manifest/hidden_branch.h"
 #include "storage/schema/default_value.h"
 #include "storage/schema/evolution.h"
 #include "storage/schema/named_rules.h"
@@ -12,6 +13,7 @@
 #include "storage/table/validators.h"
 #include "txn/merge/merged_rows.h"
 #include "txn/merge/schema_step.h"
+#include "txn/write/working_memory.h"
 
 namespace braid::merge {
 
@@ -50,6 +52,27 @@ bool Draft::empty() const {
   const auto is_empty = [](const auto& entry) { return entry.second.empty(); };
   return std::ranges::all_of(tables_, is_empty) &&
          std::ranges::all_of(rechecked_sources_, is_empty);
+}
+
+const schema::Bindings* Draft::plan() const {
+  if (schema_.bindings().empty()) return nullptr;
+  const auto root = store_.roots.get();
+  const manifest::Branch* const branch = root->branch(stored_.branch());
+  return branch != nullptr && manifest::is_of_refresh(branch->name) ? nullptr : &schema_.bindings();
+}
+
+std::vector<table::NodeFinder*> Draft::finders() {
+  const table::NodeFinder::Limits limits{table::content_hash_salt(store_.graph),
+                                         write::working_bytes(store_) / 16,
+                                         [&store = store_] { return store.poll(); }};
+  if (finders_.empty()) {
+    finders_.emplace_back(stored_.whole(), limits);
+    if (merged_ != nullptr) finders_.emplace_back(merged_->image(kTheirs), limits);
+  }
+  std::vector<table::NodeFinder*> all;
+  all.reserve(finders_.size());
+  for (table::NodeFinder& finder : finders_) all.push_back(&finder);
+  return all;
 }
 
 Status Draft::adopt_schema() {
@@ -233,6 +256,7 @@ FinishedRows Draft::finish() && {
   out.built.changes.hash_parts = hash_.parts();
   out.built.footprint.keys = std::move(keys_read_);
   out.built.footprint.tables.assign(tables_read_.begin(), tables_read_.end());
+  if (!finders_.empty()) finders_.front().add_reads(out.built.footprint);
   return out;
 }
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,6 +15,7 @@
 
 #include "braid/graph_types.h"
 #include "storage/table/change_builder.h"
+#include "storage/table/node_finder.h"
 #include "storage/table/row_hash.h"
 #include "txn/history/store.h"
 #include "txn/merge/change_summary.h"
@@ -45,6 +47,8 @@ class Draft {
     bool is_rechecked = false;
     /// Write it although it may be unchanged: that adds it to a new unique index.
     bool is_reindexed = false;
+    /// Hold it to the keys and foreign keys of the plan, as if it were new (bound_draft.h).
+    bool is_suspect = false;
 
     bool is_changed() const { return before ? !after || before->row != *after : after.has_value(); }
   };
@@ -84,6 +88,11 @@ class Draft {
   /// Makes a concurrent write to a stored table a conflict.
   void depend_on(TableId table) { tables_read_.insert(table); }
 
+  /// Null if the plan binds no row, as on the source branch of a refresh.
+  const schema::Bindings* plan() const;
+  /// Together they know the keys of all rows that the draft has not changed.
+  std::vector<table::NodeFinder*> finders();
+
   const history::Store& store() const { return store_; }
   const table::Image& stored() const { return stored_; }
   const schema::Schema& schema() const { return schema_; }
@@ -115,6 +124,7 @@ class Draft {
   std::set<TableId> new_cardinalities_;
   std::set<TableId> tables_read_;
   std::vector<std::string> keys_read_;
+  std::list<table::NodeFinder> finders_;
 };
 
 bool has_new_required(const schema::RecordType& before, const schema::RecordType& after);

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <span>
 
+#include "base/util/references.h"
+#include "storage/schema/load_declaration.h"
 #include "txn/merge/merged_models.h"
 #include "txn/merge/schema_merge.h"
 #include "txn/write/working_memory.h"
@@ -148,6 +150,26 @@ Result<bool> SideChanges::may_remove(const MergeInputs& inputs, Side side, schem
   return has_any;
 }
 
+namespace {
+
+/// A `@key` that has become a planned key cannot return, because later rows have other ids.
+Status check_keeps_a_key(const schema::Schema& ours, const schema::Schema& merged) {
+  for (const schema::NodeType& type : merged.node_types()) {
+    const auto has = [&](const schema::Schema& of, std::string_view clause) {
+      const auto* const plan = schema::find_plan(of.document().named, false, type.name);
+      return schema::find_clause(plan, clause) != nullptr;
+    };
+    if (type.is_keyed() || !has(ours, "former_key") || has(merged, "key")) continue;
+    return Error(ErrorCode::unsupported,
+                 "the change of the key of " + type.name + " cannot be undone")
+        .with("type", type.name)
+        .with("remedy", "load the table with <infer> and the earlier <id_column>"_refs);
+  }
+  return Unit{};
+}
+
+}  // namespace
+
 Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& changes,
                                    const std::map<std::size_t, Side>& relaxed,
                                    const RelaxedNames& relaxed_names, const IdSupply& supply,
@@ -196,6 +218,8 @@ Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& chang
                                                inputs.theirs->catalog()},
                                               supply));
   BRAID_ASSIGN(merged.catalog, merge_models(merged, inputs.ours->catalog(), conflicts));
+  if (merged.catalog != nullptr)
+    BRAID_TRY(check_keeps_a_key(inputs.ours->schema(), merged.catalog->schema()));
   return merged;
 }
 

@@ -9,6 +9,7 @@
 
 #include "storage/table/schemaless_row.h"
 #include "txn/history/diff.h"
+#include "txn/merge/bound_draft.h"
 #include "txn/merge/bulk_merge.h"
 #include "txn/merge/carried_footprints.h"
 #include "txn/merge/constraint_resolver.h"
@@ -122,7 +123,7 @@ class ThreeWay {
     }
     if (conflicts.are_all_resolved()) {
       BRAID_ASSIGN(FinishedRows rows, finish_rows(tables, bulk.get(), draft));
-      rows.built.footprint.predicates = std::move(outcome.predicates);
+      rows.built.footprint.add({{}, {}, std::move(outcome.predicates)});
       result.plan.result.schema = schema::list_changes(ours_.image.schema(), catalog->schema());
       result.plan.commit =
           PlannedCommit{.rows = std::move(rows),
@@ -167,6 +168,10 @@ class ThreeWay {
                                     : Result<bool>(false));
       if (has_changed || !history_.is_merge() || !conflicts.are_all_resolved()) continue;
       BRAID_ASSIGN(has_changed, resolve_stale_commits(disputes, lost));
+    }
+    if (conflicts.are_all_resolved()) {
+      BRAID_ASSIGN(auto deadlock, resolve_references(draft, sides.tables, conflicts));
+      if (deadlock) return deadlock;
     }
     out.marks = std::move(disputes).take_marks();
     out.is_plain = out.marks.empty();
@@ -217,6 +222,12 @@ class ThreeWay {
       if (!slot.merged) continue;
       const TableId table = type_for(draft.schema(), merged.slots, slot)->id;
       BRAID_TRY(merge_rows(tables.at(table), draft, conflicts));
+    }
+    const bool is_unbound = lacks_bindings(inputs_.ours->schema(), draft);
+    for (const auto& [id, table] : tables) {
+      if (!is_unbound || table.type().is_edge) continue;
+      BRAID_ASSIGN(auto ids, changes_.candidates(inputs_, kOurs, table.slot().types[kOurs]));
+      BRAID_TRY(enter_unbound_rows(draft, table, kOurs, is_unbound, std::move(ids)));
     }
     return resolve(draft);
   }

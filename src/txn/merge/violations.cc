@@ -13,6 +13,7 @@
 #include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/diff_candidates.h"
+#include "txn/merge/bound_draft.h"
 #include "txn/merge/merged_rows.h"
 
 namespace braid::merge {
@@ -258,6 +259,7 @@ Result<std::vector<Violation>> find_violations(Draft& draft) {
   for (const schema::TypeRef type : schema::types_of(draft.schema())) {
     BRAID_TRY(TypeCheck(draft, type, violations).run());
   }
+  BRAID_TRY(add_repeated_keys(draft, violations));
   return violations;
 }
 

@@ -74,9 +74,10 @@ Status check_retyped(const history::Store& store, const table::Image& image,
 /// `after` continues the ids of `before`. Replaces those of `ids` that cannot continue.
 Status renumber(const history::Store& store, const table::Image& image,
                 const schema::RecordType& before, const schema::RecordType& after,
-                schema::StableIds::OfType& ids, std::uint64_t& next_id) {
+                const schema::Schema& later, schema::StableIds::OfType& ids,
+                std::uint64_t& next_id) {
   const std::vector<std::size_t> retyped = retyped_properties(before, after);
-  const bool keeps_key = schema::has_same_key(before, after);
+  const bool keeps_key = schema::keeps_ids(before, after, later);
   if (keeps_key && retyped.empty()) return Unit{};
   BRAID_ASSIGN(const bool is_in_use, has_rows(image, before.id));
   if (!is_in_use) ids.id = TableId{next_id++};
@@ -155,8 +156,10 @@ Result<std::shared_ptr<const schema::Catalog>> next_catalog(const history::Store
     schema::StableIds::OfType& of_type =
         index < ids.nodes.size() ? ids.nodes[index] : ids.edges[index - ids.nodes.size()];
     ++index;
-    if (const schema::RecordType* const before = table::type_of(current->schema(), type->id))
-      BRAID_TRY(renumber(store, target.image, *before, *type.record, of_type, ids.next_id));
+    const schema::RecordType* const before = table::type_of(current->schema(), type->id);
+    if (before == nullptr) continue;
+    BRAID_TRY(renumber(store, target.image, *before, *type.record, catalog.schema(), of_type,
+                       ids.next_id));
   }
   BRAID_ASSIGN(schema::Schema schema, schema::resolve(catalog.schema().document()));
   BRAID_ASSIGN(schema::Catalog made, schema::Catalog::make(std::move(schema), ids));

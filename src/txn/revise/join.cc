@@ -29,7 +29,7 @@ class Joiner {
       for (const TypeSlot& slot : rows_.slots()) {
         if (slot.is_edge != is_edge) continue;
         BRAID_TRY(pair_unique(slot));
-        if (is_edge) BRAID_TRY(pair_edges(slot));
+        BRAID_TRY(is_edge ? pair_edges(slot) : pair_keys(slot));
       }
     }
     for (const schema::TypeRef type : schema::types_of(draft_.schema())) BRAID_TRY(rewrite(type));
@@ -150,6 +150,31 @@ class Joiner {
           for (auto [at, end] = holders.equal_range(key); at != end; ++at)
             candidates.emplace(row.id, at->second);
         }
+      }
+      return Unit{};
+    }));
+    return add_unambiguous(slot, candidates);
+  }
+
+  /// Pairs the nodes that have one key in the plan of the target.
+  Status pair_keys(const TypeSlot& slot) {
+    const schema::Bindings& plan = rows_.image(kOurs).schema().bindings();
+    if (plan.empty()) return Unit{};
+    history::Charge memory(draft_.store());
+    std::multimap<std::pair<const schema::NodeKind*, std::string>, std::string> holders;
+    Candidates candidates;
+    BRAID_TRY(for_each_unpaired(slot, [&](Side side, const table::RowImage& row) -> Status {
+      const table::RowImage converted = in_columns(slot, side, kOurs, row);
+      const table::RowFields node(*slot.types[kOurs].record, converted);
+      for (const schema::NodeKind* const kind : node.kinds(plan)) {
+        const std::pair key(kind, node.key(*kind));
+        if (key.second.empty()) continue;
+        if (side == kTheirs) {
+          BRAID_TRY(memory.grow(kEntryBytes + key.second.size()));
+          holders.emplace(key, row.id);
+        }
+        for (auto [at, end] = holders.equal_range(key); side == kOurs && at != end; ++at)
+          candidates.emplace(row.id, at->second);
       }
       return Unit{};
     }));

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/table/plan_binder.h"
 #include "txn/merge/draft.h"
 #include "txn/undo/missed_rows.h"
 #include "txn/undo/undo_losers.h"
@@ -145,7 +146,10 @@ class ChangeFinder {
         memory_of(head) < kLargeRowBytes ||
         changes_.memory.bytes() < write::working_bytes(store) / 16)
       return;
-    outcome.patch = Patch::between(store, versions_.type(key.table), head, *result);
+    const schema::TypeRef type = versions_.type(key.table);
+    const schema::Bindings& plan = versions_.head().image.schema().bindings();
+    if (!type.is_edge && table::changes_bound_values(plan, *type.record, head, *result)) return;
+    outcome.patch = Patch::between(store, type, head, *result);
     if (outcome.patch) outcome.rows = {};
   }
 

@@ -10,6 +10,7 @@
 #include "storage/schema/named_syntax.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/row_hash.h"
+#include "txn/merge/bound_draft.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/row_text.h"
@@ -127,6 +128,9 @@ class UndoDraft {
     BRAID_TRY(enter_rows(tables, draft, conflicts));
     BRAID_TRY(remove_unneeded_nodes(draft));
     BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft, tables, conflicts));
+    if (!deadlock && conflicts.are_all_resolved()) {
+      BRAID_ASSIGN(deadlock, resolve_references(draft, tables, conflicts));
+    }
     if (deadlock && deadlock->declaration != nullptr &&
         relaxed_.emplace(deadlock->declaration->name, deadlock->winner).second)
       return std::optional<MergePlan>();

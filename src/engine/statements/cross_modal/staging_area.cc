@@ -2,7 +2,6 @@
 #include "engine/statements/cross_modal/staging_area.h"
 
 #include <algorithm>
-#include <atomic>
 #include <tuple>
 #include <unordered_map>
 
@@ -15,6 +14,7 @@
 #include "storage/table/effects.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/kept_keys.h"
+#include "storage/table/plan_binder.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/row_hash.h"
 #include "txn/commit/record_time.h"
@@ -23,12 +23,6 @@
 
 namespace braid::engine {
 namespace {
-
-/// Views and index entries are cached by branch, so transactions must not share a number.
-BranchIncarnation new_private_fork() {
-  static std::atomic<std::uint64_t> next{table::kPrivateFork};
-  return BranchIncarnation{next++};
-}
 
 /// Every key of a footprint begins with its family, its table and its branch.
 constexpr std::size_t kBranchOffset = 1 + sizeof(std::uint64_t);
@@ -41,7 +35,6 @@ std::string branch_bytes(BranchIncarnation branch) {
 
 // Estimates, without the bytes of keys and values.
 constexpr std::uint64_t kStagedItemBytes = 96;
-constexpr std::uint64_t kStagedEntryBytes = 24;
 constexpr std::uint64_t kStagedPredicateBytes = 512;
 
 /// Joins the predicates of each table, so that the sequencer decodes a concurrent commit once and
@@ -91,57 +84,11 @@ Result<QueryResult> read_recorded(const commit::DomainSet& domains, const state:
 }
 
 PrivateFork::PrivateFork(const SnapshotCore& snapshot)
-    : snapshot_(snapshot),
-      core_(snapshot.core()),
-      store_(snapshot.core()->store()),
-      position_(snapshot.root().position),
-      branch_(new_private_fork()),
-      overlay_(snapshot.root().overlay) {}
+    : history::PrivateFork(snapshot.core()->store(), snapshot.root(), snapshot.branch()),
+      core_(snapshot.core()) {}
 
 PrivateFork::~PrivateFork() {
-  if (const auto core = core_.lock()) core->views().forget(branch_);
-}
-
-Result<PrivateFork::Encoded> PrivateFork::changes_at(Position position) const {
-  return position <= position_ ? store_.changes.changes_at(position) : find_changes(position);
-}
-
-Result<PrivateFork::Encoded> PrivateFork::find_changes(Position position) const {
-  if (position <= position_) return store_.changes.find_changes(position);
-  BRAID_ASSERT(position <= last());
-  return encoded_[position.value - position_.value - 1];
-}
-
-table::RecordPlace PrivateFork::add_record(const table::ChangeSet& changes,
-                                           const schema::Schema& schema) {
-  const table::RecordPlace place{branch_, last().next()};
-  table::EncodedChangeSet encoded = table::encode(changes, schema);
-  std::vector<state::StateWrite> writes;
-  table::append_effects(changes, encoded, schema, place, writes);
-  bytes_ += kStagedItemBytes + encoded.bytes.capacity();
-  encoded_.push_back(std::make_shared<const std::string>(std::move(encoded.bytes)));
-  add_entries(writes);
-  return place;
-}
-
-void PrivateFork::add_entries(const std::vector<state::StateWrite>& writes,
-                              const std::vector<state::BulkWrite>& bulk) {
-  for (const state::StateWrite& each : writes)
-    bytes_ += kStagedEntryBytes + each.key.size() + (each.value ? each.value->size() : 0);
-  // This overlay is never published, so its positions only order its runs.
-  const Position next = overlay_->last().next();
-  overlay_ = overlay_->with({next, next}, writes, bulk);
-}
-
-state::StateView PrivateFork::view() const { return {overlay_, snapshot_.root().state}; }
-
-table::Image PrivateFork::image(const std::shared_ptr<const table::SchemaVersion>& version,
-                                table::Pinned pinned) const {
-  std::vector<table::LineageStep> lineage = snapshot_.root().lineage(snapshot_.branch());
-  lineage.insert(lineage.begin(), {branch_, last()});
-  table::Image image{view(), std::move(lineage), version, *this, std::move(pinned)};
-  image.set_has_branches(snapshot_.root().branches.visible_count() > 1);
-  return image;
+  if (const auto core = core_.lock()) core->views().forget(branch());
 }
 
 StagingArea::StagingArea(const SnapshotCore& snapshot)
@@ -239,7 +186,7 @@ Status StagingArea::record_reads(const commit::BuildFunction& build) {
 }
 
 // Removing an edge and adding its id again is an update in the end. It may move the edge only
-// if MERGE chose the id.
+// if MERGE or a foreign key chose the id.
 Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
   for (const table::TableChanges& changed : changes.tables) {
     const auto written = written_.find(changed.table);
@@ -252,7 +199,11 @@ Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
       if (is_hidden)
         return Error(ErrorCode::key_conflict, "an edge with this id already exists")
             .with("id", row.id);
-      if (columnar::DerivedId::parse(row.id)) continue;
+      const schema::Schema& schema = snapshot_.image().schema();
+      const schema::RecordType& type = *table::type_of(schema, changed.table);
+      if (columnar::DerivedId::parse(row.id) ||
+          !table::PlanBinder::links_of(schema.bindings(), type, row).empty())
+        continue;
       BRAID_ASSIGN(const auto stored, snapshot_.image().row(changed.table, row.id));
       if (!stored || (stored->row.src == row.src && stored->row.dst == row.dst)) continue;
       return Error(ErrorCode::key_conflict,

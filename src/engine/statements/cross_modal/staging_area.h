@@ -19,6 +19,7 @@
 #include "txn/commit/domain_decision.h"
 #include "txn/commit/domain_reads.h"
 #include "txn/commit/prepared_change.h"
+#include "txn/history/private_fork.h"
 #include "txn/history/store.h"
 
 namespace braid::engine {
@@ -33,8 +34,8 @@ Result<QueryResult> read_recorded(const commit::DomainSet& domains, const state:
                                   const DomainRequest& request, commit::DomainReads& reads,
                                   base::Budget* budget = nullptr);
 
-/// Records that follow a snapshot, on a branch that nothing else reads.
-class PrivateFork final : private table::ChangeSource {
+/// A private fork of a snapshot. Its cached views end with it.
+class PrivateFork final : public history::PrivateFork {
  public:
   /// The snapshot outlives it.
   explicit PrivateFork(const SnapshotCore& snapshot);
@@ -42,41 +43,8 @@ class PrivateFork final : private table::ChangeSource {
   PrivateFork(const PrivateFork&) = delete;
   PrivateFork& operator=(const PrivateFork&) = delete;
 
-  /// Adds a record with these rows, and returns its place.
-  table::RecordPlace add_record(const table::ChangeSet& changes, const schema::Schema& schema);
-  void add_entries(const std::vector<state::StateWrite>& writes,
-                   const std::vector<state::BulkWrite>& bulk = {});
-
-  using Mark = std::shared_ptr<const state::Overlay>;
-  Mark mark() const { return overlay_; }
-  /// Requires: no record has been added since.
-  void remove_entries(Mark since) { overlay_ = std::move(since); }
-
-  state::StateView view() const;
-  /// It must not outlive the fork.
-  table::Image image(const std::shared_ptr<const table::SchemaVersion>& version,
-                     table::Pinned pinned) const;
-  /// An estimate of the memory of the records and entries.
-  std::uint64_t bytes() const { return bytes_; }
-
  private:
-  using Encoded = std::shared_ptr<const std::string>;
-
-  Result<Encoded> changes_at(Position position) const override;
-  Result<Encoded> find_changes(Position position) const override;
-  /// A staged record is never replaced, and no other fork has this number.
-  Position durable_up_to() const override { return last(); }
-  Position last() const { return Position{position_.value + encoded_.size()}; }
-
-  const SnapshotCore& snapshot_;
   std::weak_ptr<GraphCore> core_;
-  const history::Store& store_;
-  Position position_;
-  BranchIncarnation branch_;
-  std::shared_ptr<const state::Overlay> overlay_;
-  /// The change sets at the positions after the snapshot.
-  std::vector<Encoded> encoded_;
-  std::uint64_t bytes_ = 0;
 };
 
 class StagingArea {

@@ -14,6 +14,7 @@
 #include "formats/input/tabular/bad_node.h"
 #include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/open_input.h"
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/schema.h"
 #include "storage/table/change_builder.h"
 
@@ -31,7 +32,7 @@ struct MappedRows {
 
 /// The ID space that inference gives a label of a schemaless graph if its ids clash. Later loads
 /// use it too. Its ids sort after most others, so that a graph without any is quick to check.
-inline std::string inferred_space(const std::string& label) { return '~' + label; }
+using schema::inferred_space;
 /// Whether the graph has a node whose id begins with this text.
 using IdPrefixTest = std::function<Result<bool>(const std::string& prefix)>;
 

@@ -17,17 +17,13 @@
 #include "query/runtime/graph/element.h"
 #include "query/runtime/graph/element_map.h"
 #include "query/runtime/graph/hash_chains.h"
+#include "storage/table/pattern_ids.h"
 
 namespace braid::runtime {
 
 class DerivedIds;
 
-/// What a derived id depends on besides its pattern.
-struct IdBasis {
-  GraphId salt;
-  /// manifest::Catalogs::first_names().
-  std::shared_ptr<const std::map<std::uint64_t, std::string>> first_names;
-};
+using table::IdBasis;
 
 /// What a changed row and an assigned property take until they are committed.
 inline constexpr std::uint64_t kDraftBytes = 1024;
@@ -42,6 +38,8 @@ struct Draft {
   bool is_detached = false;
   /// Of a new row without a key: another commit may use the same id.
   bool has_given_id = false;
+  /// The id of this new node follows from the key that the plan gives it.
+  bool has_planned_id = false;
   /// Of a new edge: it continues a committed edge under that edge's id.
   bool is_moved = false;
   /// Unless it is 0, the id may still change (derived_ids.h).

@@ -2,9 +2,8 @@
 #include "query/runtime/graph/derived_ids.h"
 
 #include <algorithm>
+#include <cstring>
 
-#include "base/util/coding.h"
-#include "base/util/hash.h"
 #include "base/value/derived_id.h"
 #include "base/value/fields.h"
 #include "query/datum/compare.h"
@@ -16,28 +15,7 @@
 namespace braid::runtime {
 
 DerivedIds::DerivedIds(GraphView& graph, const IdBasis& basis, Rekey rekey)
-    : graph_(graph),
-      salt_(basis.salt.to_string()),
-      first_names_(basis.first_names),
-      rekey_(std::move(rekey)) {}
-
-// A rename must not change an id, and what takes the old name must not get the old ids.
-template <class Named, class Siblings>
-std::string_view DerivedIds::lasting_name(const Named& named, const Siblings& siblings) {
-  if (first_names_ == nullptr) return named.name;
-  const auto [known, is_new] = lasting_names_.try_emplace(named.id.value);
-  if (!is_new) return known->second;
-  const auto first_name = [this](const auto& each) -> const std::string& {
-    const auto found = first_names_->find(each.id.value);
-    return found == first_names_->end() ? each.name : found->second;
-  };
-  known->second = first_name(named);
-  for (const auto& other : siblings) {
-    if (other.id < named.id && other.name != named.name && first_name(other) == first_name(named))
-      known->second += '\'';
-  }
-  return known->second;
-}
+    : graph_(graph), patterns_(graph.schema(), basis), rekey_(std::move(rekey)) {}
 
 void DerivedIds::add_row(Element element, bool is_undirected) {
   Draft& draft = graph_.changes().draft_of(element);
@@ -50,7 +28,7 @@ void DerivedIds::add_row(Element element, bool is_undirected) {
 
 void DerivedIds::add_property(std::string_view name) {
   Row& row = rows_.back();
-  if (row.is_keyed && !row.is_edge()) return;  // its key stands for it
+  if (row.has_keyed_type && !row.is_edge()) return;  // its key stands for it
   properties_.emplace_back(name, row.draft->assigned.at(name));
   ++row.count;
 }
@@ -58,7 +36,7 @@ void DerivedIds::add_property(std::string_view name) {
 void DerivedIds::end_pattern() {
   const std::span<const Row> rows = std::span(rows_).subspan(starts_.back());
   if (!std::exchange(is_open_id_read_, false) && rows.size() <= UINT8_MAX &&
-      !std::ranges::all_of(rows, &Row::is_keyed))
+      !std::ranges::all_of(rows, &Row::has_keyed_type))
     return starts_.push_back(rows_.size());
   for (const Row& row : rows) row.draft->pattern = 0;
   if (!rows.empty()) properties_.resize(rows.front().first);
@@ -87,6 +65,7 @@ std::uint32_t DerivedIds::dependency_of(std::uint32_t pattern) const {
 // Whether the same MERGE would find the row, and could create it on another branch.
 bool DerivedIds::may_recur(const Row& row) {
   const Draft& draft = *row.draft;
+  if (draft.has_planned_id) return !draft.is_deleted;
   const auto is_kept = [&](const Property& property) {
     return std::is_eq(datum::order(property.second, draft.assigned.at(property.first)));
   };
@@ -105,44 +84,22 @@ Status DerivedIds::encode_row(const Row& row, char kind, Encoding& out) {
   const auto& filter = graph_.context().source.image.filter();
   out.rows.push_back(&row);
   out.bytes += kind;
-  table::append_text_key(
-      out.bytes, filter == nullptr ? std::string() : filter->scope(type.id, row.draft->labels));
-  if (row.labels == nullptr) {
-    table::append_text_key(out.bytes, row.is_edge()
-                                          ? lasting_name(type, graph_.schema().edge_types())
-                                          : lasting_name(type, graph_.schema().node_types()));
-  } else {
-    for (const std::string& label : *row.labels) table::append_text_key(out.bytes, label);
+  values_.clear();
+  for (const auto& [name, value] : properties_of(row)) {
+    BRAID_ASSIGN(Value plain, graph_.to_value(value));
+    values_.emplace_back(name, std::move(plain));
   }
-  out.bytes += '{';
-  const std::span<Property> properties = properties_of(row);
-  const auto encoded = [&](std::string_view name) {
-    const auto column =
-        first_names_ == nullptr || type.is_schemaless ? std::nullopt : type.property_index(name);
-    return column ? lasting_name(type.properties[*column], type.properties) : name;
-  };
-  std::ranges::sort(properties, {}, [&](const Property& each) { return encoded(each.first); });
-  for (const auto& [name, value] : properties) {
-    table::append_text_key(out.bytes, encoded(name));
-    BRAID_ASSIGN(const Value plain, graph_.to_value(value));
-    table::append_sort_key(out.bytes, plain);
-  }
-  out.bytes += '}';
+  patterns_.append_row(
+      out.bytes, filter == nullptr ? std::string() : filter->scope(type.id, row.draft->labels),
+      type, row.labels, values_);
   return Unit{};
 }
 
 Status DerivedIds::encode_node(Element node, std::span<const Row> rows, Encoding& out) {
   const auto created = std::ranges::find(rows, node, &Row::element);
-  if (created == rows.end() || created->is_keyed) {
-    out.bytes += 'b';
-    const schema::RecordType& type = graph_.table_of(node).type();
+  if (created == rows.end() || created->is_keyed()) {
     const Datum id = graph_.id(node);
-    if (type.is_schemaless) {
-      table::append_text_key(out.bytes, id.text());
-    } else {
-      std::string name(lasting_name(type, graph_.schema().node_types()));
-      table::append_text_key(out.bytes, name.append(":").append(id.text()));
-    }
+    patterns_.append_bound_node(out.bytes, graph_.table_of(node).type(), id.text());
     return Unit{};
   }
   const auto earlier = std::ranges::find(out.rows, &*created);
@@ -228,7 +185,7 @@ bool DerivedIds::is_held(std::uint64_t hash) const {
   const auto holder = holders_.find(hash);
   return holder != holders_.end() &&
          std::ranges::any_of(rows_of(holder->second), [](const Row& row) {
-           return !row.is_keyed && !row.draft->has_freed_id();
+           return !row.is_keyed() && !row.draft->has_freed_id();
          });
 }
 
@@ -236,11 +193,10 @@ bool DerivedIds::is_held(std::uint64_t hash) const {
 Status DerivedIds::assign_ids(const Encoding& encoding, std::uint32_t pattern) {
   BRAID_TRY(graph_.context().budget.step(16 + encoding.bytes.size() / 16));
   ids_.resize(encoding.rows.size());
-  for (const std::string_view attempt : {"0", "1", "2", "3"}) {
-    const base::Digest digest = base::sha256({salt_, attempt, encoding.bytes});
-    columnar::DerivedId id{.rows = static_cast<std::uint8_t>(ids_.size())};
-    std::copy_n(digest.begin(), id.hash.size(), id.hash.begin());
-    const std::uint64_t hash = base::big_endian_u64(base::as_view(digest).substr(0, 8));
+  for (std::uint64_t attempt = 0; attempt < table::PatternIds::kAttempts; ++attempt) {
+    columnar::DerivedId id = patterns_.id_of(encoding.bytes, attempt, ids_.size());
+    std::uint64_t hash = 0;
+    std::memcpy(&hash, id.hash.data(), sizeof(hash));
     bool is_used = is_held(hash);
     for (; id.position < id.rows && !is_used; ++id.position) {
       ids_[id.position] = id.text();
@@ -250,7 +206,7 @@ Status DerivedIds::assign_ids(const Encoding& encoding, std::uint32_t pattern) {
     holders_[hash] = pattern;
     for (std::size_t i = 0; i < ids_.size(); ++i) {
       const Row& row = *encoding.rows[i];
-      if (row.is_keyed) continue;
+      if (row.is_keyed()) continue;
       row.draft->id = ids_[i];
       row.draft->has_given_id = true;
     }
@@ -261,7 +217,8 @@ Status DerivedIds::assign_ids(const Encoding& encoding, std::uint32_t pattern) {
 
 Status DerivedIds::derive(std::span<const Row> rows) {
   const std::uint32_t pattern = rows.front().draft->pattern;
-  const bool derives = std::ranges::all_of(rows, [this](const Row& row) { return may_recur(row); });
+  const bool derives = !std::ranges::all_of(rows, &Row::is_keyed) &&
+                       std::ranges::all_of(rows, [this](const Row& row) { return may_recur(row); });
   for (const Row& row : rows) {
     row.draft->pattern = 0;
     // For the indexes by id.
@@ -274,7 +231,7 @@ Status DerivedIds::derive(std::span<const Row> rows) {
   const bool is_reversed = has_two_ends && backward_.bytes < forward_.bytes;
   BRAID_TRY(assign_ids(is_reversed ? backward_ : forward_, pattern));
   for (const Row& row : rows) {
-    if (row.is_keyed && row.is_edge()) BRAID_TRY(rekey_(row.element, *row.draft));
+    if (row.is_keyed() && row.is_edge()) BRAID_TRY(rekey_(row.element, *row.draft));
   }
   return Unit{};
 }

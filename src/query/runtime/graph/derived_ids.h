@@ -43,12 +43,13 @@ class DerivedIds {
     Element element = kNoElement;
     Draft* draft = nullptr;
     const std::vector<std::string>* labels = nullptr;
-    bool is_keyed = false;
+    bool has_keyed_type = false;
     bool is_undirected = false;
     /// Its range in `properties_`.
     std::size_t first = 0;
     std::size_t count = 0;
 
+    bool is_keyed() const { return has_keyed_type || draft->has_planned_id; }
     bool is_edge() const { return draft->source != kNoElement; }
   };
   using Property = std::pair<std::string_view, Datum>;
@@ -71,9 +72,6 @@ class DerivedIds {
   Status encode_row(const Row& row, char kind, Encoding& out);
   Status encode_node(Element node, std::span<const Row> rows, Encoding& out);
   Status encode(std::span<const Row> rows, bool is_reversed, Encoding& out);
-  /// The name under which a type or property is encoded.
-  template <class Named, class Siblings>
-  std::string_view lasting_name(const Named& named, const Siblings& siblings);
   Result<bool> matches(const Row& row, const table::RowImage& stored);
   /// Whether the statement has deleted the committed row with this id, and not passed the id on.
   Result<bool> is_freed(const Row& row, const std::string& id);
@@ -84,9 +82,8 @@ class DerivedIds {
   Status derive(std::span<const Row> rows);
 
   GraphView& graph_;
-  const std::string salt_;
-  const decltype(IdBasis::first_names) first_names_;
-  std::map<std::uint64_t, std::string> lasting_names_;
+  table::PatternIds patterns_;
+  table::PatternIds::Properties values_;
   /// In a transaction, the rows from before it.
   std::optional<table::Image> snapshot_;
   const Rekey rekey_;

@@ -10,6 +10,7 @@
 #include "query/plan/names.h"
 #include "query/runtime/graph/derived_ids.h"
 #include "query/runtime/graph/property_values.h"
+#include "storage/table/row_fields.h"
 
 namespace braid::runtime {
 namespace {
@@ -170,6 +171,8 @@ Status GraphWriter::inherit_id(Element edge, Element replaced) {
 
 Status GraphWriter::update_id(Element element, Draft& draft) {
   const schema::RecordType& type = graph_.table_of(element).type();
+  if (!type.is_keyed())
+    return draft.source == kNoElement ? take_planned_id(element, draft) : Unit{};
   table::RowImage& row = key_;  // only the members of the key are read
   if (draft.source != kNoElement) {
     // DerivedIds calls this again for an edge of the open pattern.
@@ -197,6 +200,37 @@ Status GraphWriter::update_id(Element element, Draft& draft) {
   return Unit{};
 }
 
+Status GraphWriter::take_planned_id(Element node, Draft& draft) {
+  const schema::RecordType& type = graph_.table_of(node).type();
+  const schema::NodeKind* kind = graph_.schema().bindings().find(type.name);
+  if (type.is_schemaless) kind = nullptr;
+  for (std::size_t i = 0; type.is_schemaless && kind == nullptr && i < draft.labels->size(); ++i)
+    kind = graph_.schema().bindings().find((*draft.labels)[i]);
+  if (kind == nullptr || kind->key.empty()) return Unit{};
+  std::vector<std::string> members;
+  for (const std::string& name : kind->key) {
+    const auto at = draft.assigned.find(name);
+    if (at == draft.assigned.end()) return Unit{};
+    BRAID_ASSIGN(const Value value, type.is_schemaless ? graph_.to_value(at->second)
+                                                       : to_stored(at->second, type, name));
+    members.push_back(table::key_text_of(&value));
+  }
+  const std::string key = table::joined_key(members);
+  if (key.empty() || key.size() > table::kRowIdBytesMax / 2) return Unit{};
+  const table::Image& image = graph_.context().source.image;
+  if (draft.has_planned_id) planned_ids_.erase({table_position(node), draft.id});
+  const auto is_used = [&](const std::string& id) -> Result<bool> {
+    if (planned_ids_.contains({table_position(node), id})) return true;
+    BRAID_ASSIGN(const auto stored, image.whole().find(type.id, id));
+    return stored.has_value();
+  };
+  const bool has_branches = graph_.changes().derived_ids != nullptr;
+  BRAID_ASSIGN(draft.id, table::id_for_key(*kind, key, has_branches, is_used));
+  draft.has_given_id = draft.has_planned_id = true;
+  planned_ids_.emplace(table_position(node), draft.id);
+  return memory_.grow(2 * draft.id.size());
+}
+
 Result<Datum> GraphWriter::stored_form(Element element, std::string_view name, const Datum& value) {
   const schema::RecordType& type = graph_.table_of(element).type();
   if (type.is_schemaless) return value;
@@ -219,6 +253,7 @@ void GraphWriter::resolve(PropertyName& name, const schema::RecordType& type) {
     const schema::Property& declared = type.properties[*position];
     name = {declared.name, &type, &declared, type.is_key_member(*position)};
   }
+  if (!type.is_keyed()) name.is_key = graph_.schema().bindings().has_property(name.text);
 }
 
 bool GraphWriter::has_property(Element element, std::string_view name) {
@@ -274,7 +309,8 @@ Status GraphWriter::set_labels(Element node, const std::vector<std::string>& lab
   BRAID_ASSIGN(Draft* const draft, change(node));
   if (!draft->is_new) last_.table->has_relabelled = true;
   BRAID_ASSIGN(draft->labels, intern_labels({after.begin(), after.end()}));
-  return Unit{};
+  return draft->is_new && are_present && !draft->has_planned_id ? take_planned_id(node, *draft)
+                                                                : Unit{};
 }
 
 Result<std::span<const Hop>> GraphWriter::edges_of(Element node) {

@@ -4,6 +4,7 @@
 // Layer: runtime. Threads: one.
 #pragma once
 
+#include <set>
 #include <span>
 #include <string>
 
@@ -81,6 +82,8 @@ class GraphWriter {
   void resolve(PropertyName& name, const schema::RecordType& type);
   Result<const std::vector<std::string>*> intern_labels(std::vector<std::string> sorted);
   Status update_id(Element element, Draft& draft);
+  /// Gives a new node the id that a load would give it, once it has the key of its plan.
+  Status take_planned_id(Element node, Draft& draft);
   /// Valid until the next call.
   Result<std::span<const Hop>> edges_of(Element node);
 
@@ -104,6 +107,8 @@ class GraphWriter {
   } pattern_;
   std::vector<std::uint64_t> patterns_;
   table::RowImage key_;
+  /// The ids that take_planned_id() has given, with the positions of their tables.
+  std::set<std::pair<std::size_t, std::string>> planned_ids_;
   std::vector<Hop> hops_;
   std::optional<EdgeReader> all_edges_;
   std::vector<Element> undetached_;

@@ -181,11 +181,22 @@ class CompositeFinder {
     } else if (values != nullptr || tuple.size() < 2) {
       identify_lines(index);
       if (!type.identity) identify_panel(index);
+      if (!type.identity) identify_by_later_id(type);
     }
   }
 
   static bool is_period(const ColumnSurvey& column) {
     return names_period(column.field.key) || is_time_of_event(column);
+  }
+
+  /// An id such as `placeid` that is not the first column. In a short table or in one of a period,
+  /// the id of something else is often unique too.
+  static void identify_by_later_id(TypeSurvey& type) {
+    constexpr std::size_t kRowsMin = 100;
+    const ColumnSurvey* const id = later_id_of(type);
+    if (id != nullptr && type.rows >= kRowsMin && std::ranges::none_of(type.columns, is_period) &&
+        std::ranges::count(type.references, id, &Reference::column) == 0)
+      type.identity = ColumnList{id};
   }
 
   /// The leading columns before the first measure, without counters and incomplete texts.
@@ -233,7 +244,9 @@ class CompositeFinder {
         members.back() = &column;
       }
     }
-    if (members.size() <= kMembersMax) type.identity = std::move(members);
+    if (members.size() > kMembersMax) return;
+    type.has_composite_key = members.size() > 1 && !type.is_key_fixed;
+    type.identity = std::move(members);
   }
 
   /// Like "Line Item". Unlike a count of lines, it starts again and again.

@@ -90,10 +90,14 @@ class DeclarationWriter {
       Declaration& plan = plan_of(type.is_edge, label_of(type));
       const bool is_first = !schema::describes_table(
           schema::find_plan(stored_.declarations, type.is_edge, label_of(type)));
-      if (is_first) type.is_edge ? describe_edges(type, plan) : describe_nodes(type, plan);
+      if (is_first && type.former_key.empty())
+        type.is_edge ? describe_edges(type, plan) : describe_nodes(type, plan);
       if (type.tables.empty()) continue;
       describe_files(type, is_first, plan);
       describe_facts(type, plan);
+      if (!type.former_key.empty()) describe_key_change(type, plan);
+      if (type.is_edge && !survey_.table_of(type).key_columns.empty())
+        declare_clause(plan, "confirmed");
       if (!survey_.table_of(type).key_columns.empty() &&
           schema::find_clause(&plan, "match") != nullptr) {
         std::erase_if(plan.clauses, [](const auto& clause) { return clause.word == "match"; });
@@ -149,6 +153,48 @@ class DeclarationWriter {
     // They would replace those that another commit stores meanwhile.
     std::erase_if(plan.clauses, schema::is_note);
     return plan;
+  }
+
+  /// Whether a table of this load names the nodes in these edges by their new key.
+  bool has_new_endpoints(const std::string& label, const TypeSurvey& nodes) const {
+    const ValueSet& former = nodes.former_key.front()->values;
+    const auto has_former = [&](const auto& link) {
+      return std::ranges::any_of(link.second, [&](const EndpointSurvey& end) {
+        return end.values.count_shared(former) > 0;
+      });
+    };
+    return std::ranges::any_of(survey_.types, [&](const TypeSurvey& each) {
+      return each.is_edge && label_of(each) == label && !each.tables.empty() &&
+             nodes.former_key.size() == 1 && std::ranges::none_of(each.links, has_former);
+    });
+  }
+
+  bool may_have_endpoint(const Declaration& edges, const std::string& label) const {
+    const auto may_be = [&](const char* word) {
+      const auto end = schema::arguments_of(&edges, word);
+      return end.empty() || end[1] == "*" || end[1] == label;
+    };
+    return edges.is_edge && schema::describes_table(&edges) && (may_be("from") || may_be("to"));
+  }
+
+  /// The tables that refer to the nodes keep the columns of the former key.
+  void describe_key_change(const TypeSurvey& type, Declaration& plan) {
+    declare_new_key(type, plan);
+    const std::string& label = plan.labels.front();
+    const auto with_former = [&](const std::string& first) {
+      std::vector<std::string> arguments{first};
+      for (const ColumnSurvey* column : type.former_key) arguments.push_back(column->field.name);
+      return arguments;
+    };
+    for (const Declaration& other : stored_.declarations) {
+      const std::string& own = other.labels.front();
+      if (may_have_endpoint(other, label) && !has_new_endpoints(own, type))
+        declare_clause(plan_of(true, own), "endpoint_key", with_former(label));
+      for (const auto& [word, arguments] : other.clauses) {
+        if (word == "reference" && arguments[1] == label)
+          declare_clause(plan_of(false, own), "target", with_former(arguments[0]));
+      }
+    }
   }
 
   /// Whether the load adds the nodes to the schema of a typed graph.
@@ -253,18 +299,6 @@ class DeclarationWriter {
       return;
     const bool gives_ids = survey_.is_schemaless || type.has_stored_keys;
     declare_clause(plan, has_key && gives_ids ? "key" : "match", identity_of(type));
-    // Tables that count their rows will reach each other's numbers. One of them needs no prefix.
-    const auto counts = [](const TypeSurvey& each) {
-      return !each.is_edge && each.space.empty() && each.id_values().count() > 0 &&
-             each.id_values().has_only_integers();
-    };
-    const auto precedes = [&](const TypeSurvey& other) {
-      return counts(other) &&
-             std::pair(!other.is_stored, other.name) < std::pair(!type.is_stored, type.name);
-    };
-    if (survey_.is_schemaless && space.empty() && counts(type) &&
-        std::ranges::any_of(survey_.types, precedes))
-      declare_clause(plan, "branch_prefix");
   }
 
   void describe_edges(const TypeSurvey& type, Declaration& plan) const {
@@ -447,6 +481,21 @@ void declare_clause(schema::NamedDeclaration& plan, std::string word,
   if (std::ranges::all_of(clause.arguments, is_declarable) &&
       schema::problem_of(clause, plan.is_edge).empty())
     schema::add_clause(plan, std::move(clause));
+}
+
+void declare_new_key(const TypeSurvey& type, schema::NamedDeclaration& plan) {
+  const auto planned = schema::arguments_of(&plan, "key");
+  std::vector<std::string> former(planned.begin(), planned.end());
+  std::vector<std::string> key;
+  for (const ColumnSurvey* column : type.identity.value_or(type.former_key))
+    key.push_back(column->field.name);
+  for (std::size_t i = former.size(); i < type.former_key.size(); ++i)
+    former.push_back(type.former_key[i]->field.name);
+  std::erase_if(plan.clauses, [](const schema::LoadClause& clause) {
+    return clause.word == "key" || clause.word == "former_key";
+  });
+  declare_clause(plan, "key", std::move(key));
+  declare_clause(plan, "former_key", std::move(former));
 }
 
 bool is_planned_column(const schema::NamedDeclaration* plan, const std::string& column) {

@@ -209,7 +209,27 @@ class SchemaGrower {
     for (const auto& [from, to] : type.pairs) {
       if (may_grow) add_pair(stored.name, label_of(from), label_of(to), type.file);
     }
+    if (!type.former_key.empty() && stored.is_keyed()) drop_key(type, stored);
     return Unit{};
+  }
+
+  /// The ids of the stored nodes stay, so a `@key` gives way to a key in the plan.
+  void drop_key(const TypeSurvey& type, const schema::RecordType& stored) {
+    auto& node = edit<schema::NodeDeclaration>(stored.name);
+    std::erase_if(node.constraints, [](const schema::Constraint& each) {
+      return each.kind == schema::ConstraintKind::key;
+    });
+    for (schema::PropertyDeclaration& each : node.properties) {
+      const auto index = stored.property_index(each.name.text);
+      if (!index || !stored.is_key_member(*index)) continue;
+      each.type.nullable = true;
+      std::erase_if(each.annotations,
+                    [](const schema::Annotation& one) { return one.name.text == "key"; });
+    }
+    const auto plan =
+        std::ranges::find(document_.named, schema::load_declaration(false, stored.name).name,
+                          &schema::NamedDeclaration::name);
+    declare_new_key(type, document_.named.edit(plan.index()));
   }
 
   /// The load has another use for some columns that match no property.

@@ -128,6 +128,67 @@ void keep_stored_name(TypeSurvey& type, const std::vector<std::string>& stored) 
   type.is_named_by_file = false;
 }
 
+/// The columns of the key that the graph has for the nodes. A column that the tables lack is null.
+std::vector<const ColumnSurvey*> stored_key_of(const schema::NodeType* declared,
+                                               const TypeSurvey& type) {
+  const bool is_keyed = declared != nullptr && declared->is_keyed();
+  const auto planned = schema::arguments_of(type.plan, "key");
+  std::vector<const ColumnSurvey*> key(is_keyed ? declared->key.size() : planned.size());
+  for (std::size_t i = 0; i < key.size(); ++i) {
+    for (const ColumnSurvey& column : type.columns) {
+      if (is_keyed ? property_of_column(*declared, column.field.name) == declared->key[i].property
+                   : column.field.key == match_key(planned[i]))
+        key[i] = &column;
+    }
+  }
+  return key;
+}
+
+/// An `id_column` replaces a key that was inferred, if the table has that key too.
+Status change_key(Survey& survey, const schema::Schema& graph, TypeSurvey& type) {
+  const TableSurvey& table = survey.table_of(type);
+  const schema::NodeType* const declared =
+      graph.is_schemaless() ? nullptr : find_node_type(graph, type.source_name);
+  const schema::NamedDeclaration* const plan =
+      declared == nullptr ? type.plan
+                          : schema::find_plan(graph.document().named, false, declared->name);
+  if (table.options.id_column.empty() || plan == nullptr || plan->is_edge ||
+      (declared != nullptr && schema::find_clause(plan, "inferred") == nullptr))
+    return Unit{};
+  std::vector<const ColumnSurvey*> given;
+  for (const std::string& name : table.key_columns) {
+    for (const ColumnSurvey& column : type.columns) {
+      if (column.field.name == name) given.push_back(&column);
+    }
+  }
+  for (const ColumnSurvey& column : type.columns) {
+    if (given.empty() && column.field.role == ColumnRole::kId) given.push_back(&column);
+  }
+  std::vector<const ColumnSurvey*> stored = stored_key_of(declared, type);
+  if (given.empty() || stored.empty() || std::ranges::count(stored, nullptr) > 0 ||
+      std::ranges::is_permutation(given, stored))
+    return Unit{};
+  std::vector<std::string> names;
+  for (const ColumnSurvey* const column : given) {
+    names.push_back(column->field.name);
+    if (column->profile.value_count() == type.rows) continue;
+    return column_error(ErrorCode::bad_request, "some rows have no value for the new key",
+                        column->field.column, "fill in the column, or name another one")
+        .with("file", table.name);
+  }
+  survey.warn("schema_change",
+              fmt::format("changed the key of {} to {}; its nodes keep their ids and edges",
+                          plan->labels.front(), join_words(names, ", ")),
+              table.name);
+  type.former_key = std::move(stored);
+  type.is_key_fixed = true;
+  type.is_undecided = false;
+  type.has_composite_key = given.size() > 1;
+  type.key = given.size() == 1 ? given.front() : nullptr;
+  type.identity = std::move(given);
+  return Unit{};
+}
+
 /// A few rows may suggest another key than the graph has.
 void follow_planned_key(const schema::Schema& graph, TypeSurvey& type) {
   const schema::NodeType* const declared =
@@ -139,15 +200,7 @@ void follow_planned_key(const schema::Schema& graph, TypeSurvey& type) {
            ? type.plan->is_edge
            : type.is_key_fixed || find_edge_type(graph, type.source_name) != nullptr))
     return;
-  const auto planned = schema::arguments_of(type.plan, "key");
-  std::vector<const ColumnSurvey*> key(is_keyed ? declared->key.size() : planned.size());
-  for (std::size_t i = 0; i < key.size(); ++i) {
-    for (const ColumnSurvey& column : type.columns) {
-      if (is_keyed ? property_of_column(*declared, column.field.name) == declared->key[i].property
-                   : column.field.key == match_key(planned[i]))
-        key[i] = &column;
-    }
-  }
+  std::vector<const ColumnSurvey*> key = stored_key_of(declared, type);
   type.is_undecided = false;
   if (std::ranges::count(key, nullptr) > 0 && is_keyed) return;  // the load says what is missing
   type.is_key_fixed = true;
@@ -196,7 +249,10 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   for (TypeSurvey& type : survey.types) {
     if (type.is_edge) continue;
     choose_key(survey, type);
-    if (survey.context.plan.graph != nullptr) follow_planned_key(*survey.context.plan.graph, type);
+    const schema::Schema* const graph = survey.context.plan.graph;
+    if (graph != nullptr) BRAID_TRY(change_key(survey, *graph, type));
+    if (!type.former_key.empty()) continue;
+    if (graph != nullptr) follow_planned_key(*graph, type);
     BRAID_TRY(take_given_key(survey, type));
   }
   add_stored_types(survey, stored);

@@ -169,6 +169,8 @@ struct TypeSurvey {
   const ColumnSurvey* key = nullptr;
   /// The header or an edge type depends on `key`.
   bool is_key_fixed = false;
+  /// The columns of the graph's key, if an option replaces that.
+  std::vector<const ColumnSurvey*> former_key;
   /// The graph has nodes of this type. Their ids are among id_values().
   bool is_stored = false;
   /// Those ids are values of a key, and were not generated.
@@ -273,6 +275,8 @@ void describe_reading(const Survey& survey, const TypeSurvey& type, bool is_firs
 /// Adds the clause if it is valid, and the plan does not yet decide its matter.
 void declare_clause(schema::NamedDeclaration& plan, std::string word,
                     std::vector<std::string> arguments = {});
+/// Requires: the nodes have a former key. It replaces that in their plan.
+void declare_new_key(const TypeSurvey& type, schema::NamedDeclaration& plan);
 /// Sets its steps.
 void write_plan(Survey& survey);
 

@@ -18,36 +18,6 @@ namespace braid::tabular {
 namespace {
 
 /// Finds a property by its name, then by its description, then by its match key.
-class PropertyFinder {
- public:
-  explicit PropertyFinder(const schema::RecordType& type) : type_(type) {
-    for (std::size_t i = 0; i < type.properties.size(); ++i) {
-      add(by_description_, type.properties[i].notes.description, i);
-      add(by_key_, match_key(type.properties[i].name), i);
-    }
-  }
-
-  std::optional<std::size_t> find(const std::string& name) const {
-    if (const auto exact = type_.property_index(name)) return exact;
-    const auto described = by_description_.find(name);
-    if (described != by_description_.end() && described->second) return described->second;
-    const auto loose = by_key_.find(match_key(name));
-    return loose == by_key_.end() ? std::nullopt : loose->second;
-  }
-
- private:
-  /// A text that two properties share finds neither.
-  using Index = std::map<std::string, std::optional<std::size_t>>;
-
-  static void add(Index& index, const std::string& text, std::size_t property) {
-    if (!text.empty() && !index.emplace(text, property).second) index[text].reset();
-  }
-
-  const schema::RecordType& type_;
-  Index by_description_;
-  Index by_key_;
-};
-
 void bind_id_column(ColumnBinding& binding, const TableHeader& header, bool is_edge) {
   const schema::RecordType& type = *binding.type;
   if (!type.is_keyed() && binding.identity == kNoColumn) {
@@ -71,7 +41,7 @@ ColumnBinding ColumnBinding::of(const TableHeader& header, const schema::RecordT
   ColumnBinding binding;
   binding.type = &type;
   binding.identity = header.identity;
-  const PropertyFinder finder(type);
+  const schema::PropertyFinder finder(type);
   std::vector<bool> is_filled(type.properties.size());
   const bool is_sparse = header.is_json || header.has_row_types();
   for (std::size_t i = 0; i < header.fields.size(); ++i) {
@@ -116,7 +86,7 @@ bool ColumnBinding::fills(std::size_t property) const {
 
 Error ColumnBinding::unknown_column(const HeaderField& field, bool is_inferred) const {
   const std::string name = excerpt_of(field.column);
-  if (const auto property = PropertyFinder(*type).find(field.name)) {
+  if (const auto property = schema::PropertyFinder(*type).find(field.name)) {
     return column_error(
         ErrorCode::type_error,
         fmt::format("two columns match {}.{}", type->name, type->properties[*property].name), name,
@@ -182,7 +152,7 @@ Status bind_endpoints(TableHeader& header, const schema::Schema& schema,
                       const schema::EdgeType& edge, load::Warnings& warnings) {
   for (const auto& [name, role] :
        {std::pair("from_type", ColumnRole::kFromType), std::pair("to_type", ColumnRole::kToType)}) {
-    if (!PropertyFinder(edge).find(name)) header.assign(header.find(match_key(name)), role);
+    if (!schema::PropertyFinder(edge).find(name)) header.assign(header.find(match_key(name)), role);
   }
   if (header.find_endpoints()) return Unit{};
   std::vector<std::size_t> left = ColumnBinding::of(header, edge, true).unknown;
@@ -213,11 +183,6 @@ Status bind_endpoints(TableHeader& header, const schema::Schema& schema,
   header.assign(left[0], ColumnRole::kFrom);
   header.assign(left[1], ColumnRole::kTo);
   return Unit{};
-}
-
-std::optional<std::size_t> property_of_column(const schema::RecordType& type,
-                                              const std::string& name) {
-  return PropertyFinder(type).find(name);
 }
 
 }  // namespace braid::tabular

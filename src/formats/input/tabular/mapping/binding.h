@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "formats/input/tabular/mapping/header.h"
+#include "storage/schema/column_names.h"
 #include "storage/schema/schema.h"
 
 namespace braid::tabular {
@@ -48,8 +49,6 @@ Status name_by_position(TableHeader& header, const schema::RecordType& type, boo
 Status bind_endpoints(TableHeader& header, const schema::Schema& schema,
                       const schema::EdgeType& edge, load::Warnings& warnings);
 
-/// The property that a column with this name fills.
-std::optional<std::size_t> property_of_column(const schema::RecordType& type,
-                                              const std::string& name);
+using schema::property_of_column;
 
 }  // namespace braid::tabular

@@ -5,8 +5,6 @@
 #include <array>
 #include <utility>
 
-#include <utf8proc.h>
-
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/partitions.h"
@@ -19,51 +17,13 @@ bool is_identifier(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), base::is_word_byte);
 }
 
-/// Latin letters that Unicode does not decompose.
-constexpr std::pair<char32_t, std::string_view> kSpellings[] = {
-    {U'ß', "ss"}, {U'æ', "ae"}, {U'Æ', "Ae"}, {U'œ', "oe"}, {U'Œ', "Oe"},
-    {U'ø', "o"},  {U'Ø', "O"},  {U'ł', "l"},  {U'Ł', "L"},  {U'đ', "d"},
-    {U'Đ', "D"},  {U'ð', "d"},  {U'þ', "th"}, {U'Þ', "Th"}, {U'ı', "i"}};
-
 constexpr std::pair<std::string_view, std::string_view> kIrregularPlurals[] = {
     {"people", "person"},   {"children", "child"}, {"women", "woman"},     {"movies", "movie"},
     {"cookies", "cookie"},  {"series", "series"},  {"species", "species"}, {"news", "news"},
     {"statuses", "status"}, {"buses", "bus"},      {"vertices", "vertex"}, {"heroes", "hero"}};
 
-/// Returns false if the code point separates words.
-bool append_letter(std::string& word, char32_t point) {
-  const auto code = static_cast<utf8proc_int32_t>(point);
-  const utf8proc_category_t category = utf8proc_category(code);
-  if (category < UTF8PROC_CATEGORY_LU || category > UTF8PROC_CATEGORY_NO) return false;
-  for (const auto& [letter, spelling] : kSpellings) {
-    if (letter != point) continue;
-    word += spelling;
-    return true;
-  }
-  std::array<utf8proc_int32_t, 32> parts{};
-  const auto count =
-      utf8proc_decompose_char(code, parts.data(), std::ssize(parts), UTF8PROC_DECOMPOSE, nullptr);
-  for (std::size_t i = 0; std::cmp_less(i, count) && i < parts.size(); ++i) {
-    const bool is_accent = parts[i] >= 0x300 && parts[i] < 0x370;
-    if (!is_accent || (!word.empty() && !base::is_word_byte(word.back())))
-      base::append_utf8(word, static_cast<char32_t>(parts[i]));
-  }
-  return true;
-}
-
-std::string lower_case(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    const base::CodePoint point = base::decode_utf8(text);
-    const auto lower = utf8proc_tolower(static_cast<utf8proc_int32_t>(point.value));
-    base::append_utf8(out, static_cast<char32_t>(lower));
-    text.remove_prefix(std::max<std::size_t>(point.size, 1));
-  }
-  return out;
-}
-
 bool is_filler(const std::string& word) {
-  std::string key = lower_case(word);
+  std::string key = schema::folded_case(word);
   while (!key.empty() && base::is_digit(key.back())) key.pop_back();
   return is_one_of(
       key, {"", "part", "header", "headers", "nodes", "edges", "rels", "relationships", "export"});
@@ -71,18 +31,6 @@ bool is_filler(const std::string& word) {
 
 }  // namespace
 }  // namespace naming
-
-std::vector<std::string> name_words(std::string_view name) {
-  std::vector<std::string> words(1);
-  while (!name.empty()) {
-    const base::CodePoint point = base::decode_utf8(name);
-    const bool is_letter = point.size > 0 && naming::append_letter(words.back(), point.value);
-    if (!is_letter && !words.back().empty()) words.emplace_back();
-    name.remove_prefix(std::max<std::size_t>(point.size, 1));
-  }
-  if (words.back().empty()) words.pop_back();
-  return words;
-}
 
 std::vector<std::string> lower_words(std::string_view name) {
   std::string spaced = " ";
@@ -92,7 +40,7 @@ std::vector<std::string> lower_words(std::string_view name) {
       spaced += ' ';
     spaced += c;
   }
-  return name_words(naming::lower_case(spaced));
+  return name_words(schema::folded_case(spaced));
 }
 
 std::string join_words(std::span<const std::string> words, std::string_view separator) {
@@ -102,11 +50,6 @@ std::string join_words(std::span<const std::string> words, std::string_view sepa
     out += word;
   }
   return out;
-}
-
-std::string match_key(std::string_view name) {
-  const std::string key = naming::lower_case(join_words(name_words(name), ""));
-  return key.empty() ? std::string(name) : key;
 }
 
 bool is_one_of(std::string_view name, std::initializer_list<std::string_view> names) {
@@ -121,7 +64,7 @@ bool is_plural_of(std::string_view key, std::string_view singular) {
 
 std::string singular_of(std::string word) {
   if (!naming::is_identifier(word) || word.size() < 4) return word;
-  const std::string lower = naming::lower_case(word);
+  const std::string lower = schema::folded_case(word);
   for (const auto& [plural, singular] : naming::kIrregularPlurals) {
     if (lower.ends_with(plural))
       return word.replace(word.size() - plural.size() + 1, plural.size(), singular.substr(1));
@@ -142,7 +85,7 @@ std::string file_stem(std::string_view path) {
   path.remove_prefix(path.rfind('/') + 1);
   for (std::size_t dot = path.rfind('.'); dot != std::string_view::npos; dot = path.rfind('.')) {
     if (!is_one_of(
-            naming::lower_case(path.substr(dot + 1)),
+            schema::folded_case(path.substr(dot + 1)),
             {"csv",      "tsv",    "tab",     "psv", "txt",    "dat",     "tbl",     "json",
              "jsonl",    "ndjson", "parquet", "pq",  "arrow",  "arrows",  "feather", "ipc",
              "gz",       "zst",    "zstd",    "bz2", "xz",     "lz4",     "zip",     "snappy",
@@ -229,8 +172,8 @@ std::string property_name_of(std::string_view text) {
   std::string name = join_words(words);
   if (!naming::is_identifier(name)) return {};
   const bool is_camel_case = words.size() == 1 && name.size() > 1 && base::is_lower(name[1]);
-  name = is_camel_case ? naming::lower_case(name.substr(0, 1)) + name.substr(1)
-                       : naming::lower_case(name);
+  name = is_camel_case ? schema::folded_case(name.substr(0, 1)) + name.substr(1)
+                       : schema::folded_case(name);
   return base::is_digit(name[0]) ? '_' + name : name;
 }
 

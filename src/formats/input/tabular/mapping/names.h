@@ -12,15 +12,17 @@
 #include <utility>
 #include <vector>
 
+#include "storage/schema/column_names.h"
+
 namespace braid::tabular {
 
-/// The runs of letters and digits. Latin letters lose their accents.
-std::vector<std::string> name_words(std::string_view name);
-/// The same in lower case, and also split at capitals and digits: "userID2" gives user, id and 2.
+using schema::match_key;
+using schema::name_words;
+
+/// The name_words() in lower case, and also split at capitals and digits: "userID2" gives user, id
+/// and 2.
 std::vector<std::string> lower_words(std::string_view name);
 std::string join_words(std::span<const std::string> words, std::string_view separator = "_");
-/// The letters and digits in lower case: "First name" and "first_name" give "firstname".
-std::string match_key(std::string_view name);
 bool is_one_of(std::string_view name, std::initializer_list<std::string_view> names);
 
 /// Whether `key` is an English plural of `singular`. Both are match keys.

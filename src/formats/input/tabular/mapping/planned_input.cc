@@ -458,7 +458,7 @@ std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& 
 
 Status InputPlan::drop_composite_id(const std::string& file, Chunk& first,
                                     InputOptions& options) const {
-  const std::vector<std::string> given = composite_id_columns(first, options);
+  std::vector<std::string> given = composite_id_columns(first, options);
   if (given.empty()) return Unit{};
   const Declaration* const plan = declaration_for(*this, file, options);
   std::vector<std::string> key;
@@ -480,6 +480,18 @@ Status InputPlan::drop_composite_id(const std::string& file, Chunk& first,
     const auto index = type == nullptr ? std::nullopt : property_of_column(*type, name);
     return match_key(index ? type->properties[*index].name : name);
   };
+  if (plan != nullptr && plan->is_edge) {
+    InputOptions others = options;
+    others.id_column.clear();
+    load::Warnings repeated_later;
+    BRAID_ASSIGN(TableHeader header, TableHeader::of(first, others, repeated_later));
+    BRAID_TRY(add_planned_endpoints(*plan, *graph, file, header, others));
+    BRAID_ASSIGN(header, TableHeader::of(first, others, repeated_later));
+    header.find_endpoints();
+    for (const std::size_t end : {header.from, header.to}) {
+      if (end != kNoColumn) std::erase(given, header.fields[end].name);
+    }
+  }
   if (std::ranges::is_permutation(given, key, {}, comparable, comparable)) {
     options.id_column.clear();
     return Unit{};
@@ -558,23 +570,6 @@ load::Warning same_columns_warning(const std::string& type, const std::string& o
           "the rows became {0}, but have the columns of {1}; <type '{1}'> makes them one type"_refs,
           type, other),
       file};
-}
-
-std::vector<std::string_view> split_keys(std::string_view text, char separator) {
-  const auto unwrap = [](std::string_view part, std::initializer_list<std::string_view> marks) {
-    part = base::trim_blanks(part);
-    const bool is_wrapped =
-        part.size() > 1 && is_one_of(std::string{part.front(), part.back()}, marks);
-    return is_wrapped ? part.substr(1, part.size() - 2) : part;
-  };
-  std::vector<std::string_view> keys;
-  for (text = unwrap(text, {"[]", "{}"}); !text.empty();) {
-    const std::string_view part = text.substr(0, text.find(separator));
-    if (const std::string_view key = unwrap(part, {"''", "\"\""}); !key.empty())
-      keys.push_back(key);
-    text.remove_prefix(std::min(part.size() + 1, text.size()));
-  }
-  return keys;
 }
 
 }  // namespace braid::tabular

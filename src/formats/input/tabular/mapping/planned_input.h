@@ -13,6 +13,7 @@
 #include "braid/load_types.h"
 #include "formats/input/tabular/open_input.h"
 #include "formats/input/warnings.h"
+#include "storage/schema/column_names.h"
 #include "storage/schema/load_declaration.h"
 
 namespace braid::tabular {
@@ -69,7 +70,6 @@ bool has_columns_of(const schema::NamedDeclaration& plan, const std::vector<std:
 load::Warning same_columns_warning(const std::string& type, const std::string& other,
                                    const std::string& file);
 
-/// The keys in a list that is written as text, without blanks, brackets and quotes.
-std::vector<std::string_view> split_keys(std::string_view text, char separator);
+using schema::split_keys;
 
 }  // namespace braid::tabular

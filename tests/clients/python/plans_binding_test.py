@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The keys and foreign keys that a load has inferred bind every writer."""
+
+import contextlib
+import random
+import subprocess
+import unittest
+
+import braid
+from python_case import BRAID, TIMEOUT
+from refresh_case import RefreshCase
+
+CUSTOMERS = "id,name,email\n1,Ann,a@example.org\n2,Bob,b@example.org\n3,Cat,c@example.org\n"
+ORDERS = "id,customer_id,total\n11,1,10\n12,2,20\n13,2,30\n"
+EDGES = "MATCH (o:Order)-[:HasCustomer]->(c) RETURN o.id, c.id ORDER BY o.id, c.id"
+NAMES = "MATCH (c:Customer) RETURN c.id, c.name ORDER BY c.id"
+ROUNDS = 30
+
+
+class Shop(RefreshCase):
+    flags = ("--schemaless",)
+
+    def create(self):
+        files = [self.file("customers.csv", CUSTOMERS), self.file("orders.csv", ORDERS)]
+        self.cli("init", self.path, *self.flags, "--infer", *files)
+        return braid.connect(self.path)
+
+    def cli(self, *arguments):
+        subprocess.run([BRAID, *map(str, arguments)], check=True, capture_output=True,
+                       timeout=TIMEOUT)
+
+    def assert_bound(self, graph=None):
+        keys = [row[0] for row in self.rows(NAMES, graph)]
+        self.assertEqual(keys, sorted(set(keys)))  # T21
+        columns = self.rows("MATCH (o:Order) RETURN o.id, o.customer_id ORDER BY o.id", graph)
+        self.assertEqual(self.rows(EDGES, graph), [row for row in columns if row[1] in keys])  # T22
+
+
+class Keys(Shop):
+    def test_a_statement_cannot_repeat_a_key(self):
+        with self.assertRaises(braid.Error) as raised:
+            self.graph.execute("CREATE (:Customer {id: 2, name: 'Bo'})")
+        self.assertEqual(raised.exception.code, "key_conflict")
+        self.assertEqual(self.rows(NAMES), [(1, "Ann"), (2, "Bob"), (3, "Cat")])
+
+    def test_a_statement_and_a_refresh_on_two_branches_make_one_row(self):
+        agent = self.graph.create_branch("agent")
+        agent.execute("MERGE (c:Customer {id: 4}) SET c.name = 'Dan'")
+        agent.execute("MERGE (o:Order {id: 14}) SET o.customer_id = 4")
+        self.file("customers.csv", CUSTOMERS + "4,Dan,d@example.org\n")
+        self.file("orders.csv", ORDERS + "14,4,40\n")
+        self.graph.refresh()
+        self.graph.merge("agent")
+        self.assertEqual(self.rows(NAMES)[3:], [(4, "Dan")])
+        self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2), (14, 4)])
+
+    def test_a_changed_key_keeps_corrections_edges_and_open_branches(self):
+        agent = self.graph.create_branch("agent")
+        agent.execute("MATCH (c:Customer {id: 2}) SET c.name = 'Robert'")
+        self.load(CUSTOMERS, "customers.csv", "Customer", infer=True, id_column="email",
+                  mode="refresh")
+        self.load(CUSTOMERS.replace("3,Cat", "9,Cat"), "customers.csv", "Customer", mode="merge")
+        self.graph.merge("agent")
+        self.assertEqual(self.rows(NAMES), [(1, "Ann"), (2, "Robert"), (9, "Cat")])
+        self.load("id,customer_id,total\n14,9,40\n", "more.csv", "Order")
+        self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2), (14, 9)])
+
+
+class ForeignKeys(Shop):
+    def test_an_edge_cannot_be_written_against_its_column(self):
+        for text in ("MATCH (:Order {id: 11})-[e]->() DELETE e",
+                     "MATCH (o:Order {id: 11}), (c:Customer {id: 3}) CREATE (o)-[:HasCustomer]->(c)"):
+            with self.assertRaises(braid.Error) as raised:
+                self.graph.execute(text)
+            self.assertEqual(raised.exception.code, "constraint_violation")
+        self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2)])
+
+    def test_a_merge_connects_the_rows_that_waited_and_its_revert_separates_them(self):
+        self.graph.create_branch("agent").execute("CREATE (:Customer {id: 4, name: 'Dan'})")
+        self.graph.execute("MATCH (o:Order {id: 11}) SET o.customer_id = 4")
+        self.assertEqual(self.rows(EDGES), [(12, 2), (13, 2)])
+        self.graph.merge("agent")
+        self.assertEqual(self.rows(EDGES), [(11, 4), (12, 2), (13, 2)])
+        self.graph.revert(self.head())
+        self.assertEqual(self.rows(EDGES), [(12, 2), (13, 2)])
+
+    def change(self, rng, graph):
+        order, customer = rng.randrange(11, 17), rng.randrange(1, 6)
+        statements = (f"MERGE (o:Order {{id: {order}}}) SET o.customer_id = {customer}",
+                      f"MATCH (o:Order {{id: {order}}}) SET o.customer_id = null",
+                      f"MATCH (o:Order {{id: {order}}}) DETACH DELETE o",
+                      f"MERGE (:Customer {{id: {customer}}})",
+                      f"MATCH (c:Customer {{id: {customer}}}) DETACH DELETE c")
+        way = rng.randrange(6)
+        if way == 0:
+            graph.load([{"id": order, "customer_id": customer}], "Order", mode="merge")
+        elif way == 1:
+            graph.load([{"id": customer, "name": "New"}], "Customer", mode="merge")
+        elif way == 2:
+            with graph.transaction() as transaction:
+                for text in rng.choices(statements, k=3):
+                    transaction.execute(text)
+        else:
+            graph.execute(rng.choice(statements))
+
+    def test_edges_agree_with_their_columns_after_any_writes_merges_and_reverts(self):
+        rng = random.Random(7)
+        merged = 0
+        for step in range(ROUNDS):
+            side = self.graph.create_branch(f"side{step}")
+            for graph in (side, self.graph, side):
+                self.change(rng, graph)
+                self.assert_bound(graph)
+            if step % 5 == 0:
+                self.graph.command("optimize")
+            with contextlib.suppress(braid.MergeConflictsError):
+                self.graph.merge(f"side{step}", strategy=rng.choice(("fail", "ours", "theirs")))
+                merged += 1
+            self.assert_bound()
+            if rng.random() < 0.3:
+                with contextlib.suppress(braid.MergeConflictsError):
+                    self.graph.revert(rng.choice(self.graph.log(3)[:2]).id, strategy="theirs")
+                self.assert_bound()
+        self.assertGreater(merged, ROUNDS // 2)
+
+
+class TypedKeys(Keys):
+    flags = ()
+
+
+class TypedForeignKeys(ForeignKeys):
+    flags = ()
+
+
+if __name__ == "__main__":
+    unittest.main()

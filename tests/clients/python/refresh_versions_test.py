@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Each source is compared with its own last version, and only a committed refresh is stored."""
+
+import unittest
+
+import braid
+from refresh_case import FIRMS, RefreshCase, Typed
+
+
+class SharedCells(RefreshCase):
+    def setUp(self):
+        super().setUp()
+        self.load()
+        self.refresh("id,name\n1,Alder Ltd\n", "names.csv", source="names")
+
+    def names(self):
+        return [row[1] for row in self.rows()]
+
+    def test_an_unchanged_source_leaves_the_value_of_the_other(self):
+        for names in (["firms"], ["names"], []):
+            self.graph.refresh(*names)
+            self.assertEqual(self.names(), ["Alder Ltd", "Birch", "Cedar"])
+        self.expire()
+        self.refresh(FIRMS.replace("Birch", "Beech"))
+        self.assertEqual(self.names(), ["Alder Ltd", "Beech", "Cedar"])
+
+    def test_one_refresh_of_both_takes_the_value_that_has_changed(self):
+        self.file("names.csv", "id,name\n1,Alder plc\n2,Birch plc\n")
+        self.graph.refresh()
+        self.graph.refresh("firms")
+        self.assertEqual(self.names(), ["Alder plc", "Birch plc", "Cedar"])
+
+    def test_two_changes_of_one_cell_need_a_strategy_once(self):
+        with self.assertRaises(braid.Error) as raised:
+            self.refresh(FIRMS.replace("Alder", "Aspen"))
+        self.assertEqual(raised.exception.code, "key_conflict")
+        self.graph.refresh("firms", strategy="ours")
+        self.graph.refresh("firms")
+        self.assertEqual(self.names()[0], "Alder Ltd")
+        self.refresh(FIRMS.replace("Alder", "Ash"), strategy="theirs")
+        self.graph.refresh("names")
+        self.assertEqual(self.names()[0], "Ash")
+
+
+class Unstored(RefreshCase):
+    def is_stored(self, text):
+        return any(text in path.read_bytes() for path in self.path.rglob("*") if path.is_file())
+
+    def test_a_dry_or_refused_refresh_leaves_no_row_and_no_event(self):
+        self.load()
+        self.set(1, "f.name = 'Alder Ltd'")
+        self.graph.command("outbox rewind", consumer="mirror", to="latest", skip=True)
+        self.refresh(FIRMS + "4,Zebrawood\n", dry_run=True)
+        self.fails(braid.MergeConflictsError, self.refresh,
+                   FIRMS.replace("Alder", "Ash") + "4,Zebrawood\n")
+        self.assertFalse(self.is_stored(b"Zebrawood"))
+        self.graph.refresh(strategy="ours")
+        events = self.graph.command("outbox claim", consumer="mirror")["events"]
+        self.assertEqual([event["commit"] for event in events], [self.head()])
+        self.assertTrue(self.is_stored(b"Zebrawood"))
+
+
+class Expired(RefreshCase):
+    def test_the_version_of_a_load_survives_a_cleanup_on_every_branch(self):
+        self.graph.execute("CREATE (:Note {text: 'first'})")
+        self.load()
+        self.graph.execute("MATCH (f:Firm {id: 2}) DELETE f")
+        side = self.graph.create_branch("side")
+        head = self.head()
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.assertEqual(self.head(), head)
+        self.expire()
+        for graph in (self.graph, side):
+            self.load("id,name\n1,Ash\n2,Birch\n", graph=graph, mode="refresh")
+            self.assertEqual(self.rows(graph=graph), [(1, "Ash", None)])
+
+
+class TypedSharedCells(Typed, SharedCells):
+    pass
+
+
+class TypedUnstored(Typed, Unstored):
+    pass
+
+
+class TypedExpired(Typed, Expired):
+    pass
+
+
+if __name__ == "__main__":
+    unittest.main()
