@@ -98,7 +98,6 @@ Result<PlanBinder::Ids> PlanBinder::nodes_with(const schema::KeyColumns& columns
   return found;
 }
 
-// T21
 Result<std::vector<PlanBinder::RepeatedKey>> PlanBinder::repeated_keys() {
   std::vector<RepeatedKey> repeated;
   for (const auto& [label, keys] : keys_) {
@@ -276,7 +275,6 @@ Status PlanBinder::settle(const schema::Reference& reference, const std::string&
   return Unit{};
 }
 
-// T22
 Result<std::vector<PlanBinder::EdgeChange>> PlanBinder::edge_changes() {
   std::vector<EdgeChange> all;
   for (const schema::Reference& reference : plan_.references()) {

@@ -2,10 +2,9 @@
 // Holds a write to the keys and foreign keys of the plan. Statements, merges and undos tell it what
 // they have changed. It finds the keys that they repeat, and the edges that must follow.
 //
-// Invariants
-//   T21 No write gives a node the planned key of another node.
-//   T22 If a write changes a foreign key, or the node that it names, the row afterwards has
-//       one edge to each node that the key names, and none to another node of that label.
+// No write gives a node the planned key of another node. If a write changes a foreign key, or the
+// node that it names, the row afterwards has one edge to each node that the key names, and none to
+// another node of that label.
 // Layer: table.
 // Threads: one.
 #pragma once

@@ -427,6 +427,18 @@ Result<base::Digest> read_or_report(std::vector<LoadSource> sources, const LoadT
   return target.bad_rows.failure() != nullptr ? *target.bad_rows.failure() : request.error();
 }
 
+/// A load that names a start may create its branch, whether the branch is there or not (G14).
+Result<std::optional<Gateway>> forking_gateway(const Writer& writer, const LoadOptions& options) {
+  if (options.from.empty()) return std::optional<Gateway>();
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::create_branch, options));
+  return std::optional(gateway);
+}
+
+base::Budget budget_of(const Writer& writer, const LoadOptions& options) {
+  const env::Clock& clock = writer.env().clock;
+  return {clock, base::request_limits(clock, options.caller.get())};
+}
+
 /// The schema change of a load, if it has one.
 Result<std::unique_ptr<LoadSchema>> grown_schema(OpenLoadSchema open, const Writer& writer,
                                                  const LoadOptions& options,
@@ -447,13 +459,9 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   LoadOptions options = given;
   options.memory_bytes = std::min(given.memory_bytes, allowed_memory_bytes(given));
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::load, options));
-  std::optional<Gateway> forking;
-  if (!options.from.empty()) {  // whether the branch is there or not (G14)
-    BRAID_ASSIGN(forking, writer.enter(Method::create_branch, options));
-  }
+  BRAID_ASSIGN(const std::optional<Gateway> forking, forking_gateway(writer, options));
   BRAID_TRY(check_load_options(options));
-  const env::Clock& clock = writer.env().clock;
-  base::Budget budget(clock, base::request_limits(clock, options.caller.get()));
+  base::Budget budget = budget_of(writer, options);
   base::Reservation memory(budget);
   ProgressTeller progress(options.progress, budget);
   BRAID_ASSIGN(const auto root, writer.root());
@@ -469,7 +477,6 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   BRAID_TRY(commit::check_conditions(batch, options.if_commit, branch));
   if (!options.dry_run)
     BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
-
   BRAID_ASSIGN(const auto grown, grown_schema(open_schema, writer, options, root, branch));
   BRAID_ASSIGN(const table::Image image,
                grown != nullptr
@@ -530,8 +537,7 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
         .with("remedy", "load outside the transaction, or change the schema before it begins");
   }
   options.memory_bytes = allowed_memory_bytes(options);
-  const env::Clock& clock = writer.env().clock;
-  base::Budget budget(clock, base::request_limits(clock, options.caller.get()));
+  base::Budget budget = budget_of(writer, options);
   base::Reservation memory(budget);
   ProgressTeller progress(options.progress, budget);
   ProgressCounter stages(nullptr);
@@ -571,8 +577,7 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
 
 Result<base::Digest> digest_of_load(const Writer& writer, std::vector<LoadSource> sources,
                                     const LoadOptions& options) {
-  const env::Clock& clock = writer.env().clock;
-  const base::Budget budget(clock, base::request_limits(clock, options.caller.get()));
+  const base::Budget budget = budget_of(writer, options);
   ProgressTeller progress(options.progress, budget);
   BRAID_ASSIGN(const LoadRequest request, unparsed_request(sources, options, progress));
   return request.digest(/*with_file_names=*/true);

@@ -29,9 +29,9 @@ class PlannedAttempts {
   bool is_active() const {
     return rows_.has_bindings || (!rows_.plan.empty() && !rows_.tables.empty());
   }
-  /// Null unless it is a refresh.
   /// The declarations with what this load adds to the plan.
   Result<schema::NamedList> plan_after(const schema::NamedList& stored) const;
+  /// Null unless it is a refresh.
   RefreshLoad* refresh() const { return rows_.refresh; }
   const table::Footprint& reads() const { return reads_; }
   /// Finds a concurrent write that gives a node one of the new keys under an id that does not

@@ -31,9 +31,9 @@ class Shop(RefreshCase):
 
     def assert_bound(self, graph=None):
         keys = [row[0] for row in self.rows(NAMES, graph)]
-        self.assertEqual(keys, sorted(set(keys)))  # T21
+        self.assertEqual(keys, sorted(set(keys)))
         columns = self.rows("MATCH (o:Order) RETURN o.id, o.customer_id ORDER BY o.id", graph)
-        self.assertEqual(self.rows(EDGES, graph), [row for row in columns if row[1] in keys])  # T22
+        self.assertEqual(self.rows(EDGES, graph), [row for row in columns if row[1] in keys])
 
 
 class Keys(Shop):
@@ -69,7 +69,8 @@ class Keys(Shop):
 class ForeignKeys(Shop):
     def test_an_edge_cannot_be_written_against_its_column(self):
         for text in ("MATCH (:Order {id: 11})-[e]->() DELETE e",
-                     "MATCH (o:Order {id: 11}), (c:Customer {id: 3}) CREATE (o)-[:HasCustomer]->(c)"):
+                     "MATCH (o:Order {id: 11}), (c:Customer {id: 3}) "
+                     "CREATE (o)-[:HasCustomer]->(c)"):
             with self.assertRaises(braid.Error) as raised:
                 self.graph.execute(text)
             self.assertEqual(raised.exception.code, "constraint_violation")
