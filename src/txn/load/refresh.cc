@@ -167,13 +167,14 @@ Result<bool> Refresh::rehearse(const history::CommitView& target, const write::R
   take_results(rows);
   is_rehearsed_ = true;
   if (changes.empty() && leaving == 0) return !options_.dry_run;
+  // The answers to pending conflicts need the stored version.
+  BRAID_ASSIGN(const auto pending, find_session(target));
+  if (is_own(pending) && !options_.dry_run) return true;
   BRAID_ASSIGN(history::CommitView base, head_of(manifest::kSourceBranch));
   unstored_ = std::make_unique<UnstoredVersion>(store_, std::move(base));
   BRAID_TRY(unstored_->write(store_, std::move(changes), leaving_));
   if (options_.dry_run) return false;
-  BRAID_ASSIGN(const auto pending, find_session(target));
-  BRAID_ASSIGN(MergePlan tried,
-               plan(target, is_own(pending) ? pending : std::nullopt, {.progress = stages_}));
+  BRAID_ASSIGN(MergePlan tried, plan(target, std::nullopt, {.progress = stages_}));
   unstored_.reset();
   if (!tried.commit) refusal_ = std::move(tried.result);
   return !refusal_;

@@ -59,15 +59,13 @@ class PlanCase(BranchesCase):
 
 class LaterLoads(PlanCase):
     def test_a_key_moves_its_edge_and_finds_a_late_node(self):
-        for graph in self.graphs(SHOP):
+        for _ in self.graphs(SHOP):
             self.load({"orders": "ID,Customer-Id 13,3 14,1"})
             self.assertIn('no HasCustomer edge, because there is no node "3"', self.said)
             self.load({"customers": "id,name 3,Cat 11,Dan"})
             receipt = self.load({"orders": "id,customer_id 11,11 12, 14,1"}, mode="merge")
             self.assertEqual((receipt.edges_updated, receipt.edges_deleted, self.said), (1, 1, ""))
             self.assertEqual(self.rows(BUYERS), [(11, "Dan"), (13, "Cat"), (14, "Ann")])
-            graph.execute("MATCH (o:Order {id: 12}), (c {name: 'Cat'}) "
-                          "CREATE (o)-[:HasCustomer]->(c)")
             self.assertIsNone(self.load({"orders": "id,customer_id 12,"}, mode="merge").commit)
             self.assertEqual(self.rows("SHOW INDEXES") + self.rows("SHOW CONSTRAINTS"), [])
 
@@ -81,12 +79,11 @@ class LaterLoads(PlanCase):
             return [tuple(row) for row in self.graph.query(BUYERS)]
 
         for _ in self.graphs(paths):
-            self.graph.execute("MATCH (o:Order {id: 12}) CREATE (o)-[:HasCustomer]->(:Customer "
-                               "{id: 9, name: 'Zed'})")
-            kept = [(11, "Ann"), (12, "Bob"), (12, "Zed")]
+            self.graph.execute("MATCH (o:Order {id: 12}) SET o.customer_id = 1")
+            kept = [(11, "Ann"), (12, "Ann")]
             self.assertCountEqual(refresh("1,Ann 2,Bob", "11,1", strategy="ours"), kept)
             self.assertCountEqual(refresh("1,Ann 2,Bob", "11,1"), kept)
-            self.assertCountEqual(refresh("1,Ann 2,Bob", "11,1 12,2"), kept)
+            self.assertCountEqual(refresh("1,Ann 2,Bob", "11,1 12,2", strategy="ours"), kept)
 
     def test_a_rename_is_stored_only_for_the_tables_that_have_its_column(self):
         tables = {"customers": "id,name 1,Ann", "products": "sku,total a,5"}
@@ -133,7 +130,10 @@ class LaterLoads(PlanCase):
             later = {"knows": "since,whom,who 3,bob,ann"}
             self.load(later)
             self.assertIsNone(self.load(later, mode="merge").commit)
-            self.load({"knows": "who,whom,since bob,ann,4 ann,bob,1"}, mode="merge")
+            newer = {"knows": "who,whom,since bob,ann,4 ann,bob,1"}
+            self.assertRaisesRegex(braid.KeyConflictError, "only its endpoints", self.load, newer,
+                                   mode="merge")
+            self.load(newer, mode="merge", id_column="who,whom")
             self.assertEqual(self.rows(text), [("ann", 1), ("ann", 3), ("bob", 4)])
             self.assertRaisesRegex(braid.KeyConflictError, "already has", self.load, later)
             self.load(later, source="again")

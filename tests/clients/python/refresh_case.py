@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A graph of firms, and files to refresh it from."""
 
+import json
 import warnings
 
 import braid
@@ -47,6 +48,12 @@ class RefreshCase(FolderCase):
 
     def load(self, text=FIRMS, name="firms.csv", type="Firm", graph=None, **options):
         return (graph or self.graph).load(self.file(name, text), type, **options)
+
+    def load_records(self):
+        """Loads FIRMS as JSON Lines, whose version `cleanup` does not keep."""
+        records = [{"type": "Firm", "id": str(id), "data": {"id": id, "name": name}}
+                   for id, name in enumerate(("Alder", "Birch", "Cedar"), 1)]
+        self.load("\n".join(map(json.dumps, records)), "firms.jsonl", None, source="firms")
 
     def refresh(self, text=FIRMS, name="firms.csv", type="Firm", graph=None, **options):
         return accepting(self.load, text, name, type, graph, mode="refresh", **options)

@@ -138,15 +138,16 @@ class Inputs(RefreshCase):
 
     def test_a_source_whose_load_has_expired_is_doubtful(self):
         old = self.file("old.csv", FIRMS)
-        self.load()
+        self.load_records()
         self.set(1, "f.name = 'Alder Ltd'")
         self.expire()
         newer = "id,name\n1,Alder\n2,Birch plc\n4,Damson\n"
-        error = self.fails(braid.PreconditionFailedError, self.load, newer, mode="refresh")
+        error = self.fails(braid.PreconditionFailedError, self.load, newer, mode="refresh",
+                           source="firms")
         self.assertIn("cannot be restored", error.message)
-        error = self.fails(braid.MergeConflictsError, self.refresh, newer)
+        error = self.fails(braid.MergeConflictsError, self.refresh, newer, source="firms")
         self.assertEqual(len(error.conflicts), 2)
-        self.load(newer, mode="refresh", previous=old)
+        self.load(newer, mode="refresh", previous=old, source="firms")
         self.assertEqual([row[1] for row in self.rows()], ["Alder Ltd", "Birch plc", "Damson"])
 
 
@@ -238,10 +239,10 @@ class Labels(RefreshCase):
                          [(4, 4, ["kept"])])
 
     def test_a_dry_run_with_conflicts_has_its_warnings(self):
-        self.load()
+        self.load_records()
         self.set(1, "f.name = 'Ash'")
         self.expire()
-        self.assertEqual(len(self.refresh(dry_run=True).conflicts), 1)
+        self.assertEqual(len(self.refresh(dry_run=True, source="firms").conflicts), 1)
         self.assertTrue(self.has_warning("cannot be restored"))
 
 

@@ -160,6 +160,7 @@ class Names(SourceCase):
         self.graph.refresh()
         self.assertEqual(self.rows(), [(1, "Alder", "first"), (2, "Beech", "two"),
                                        (3, "Cedar", None)])
+        self.file("firms.csv", FIRMS.replace("Alder", "Aspen"))
         self.file("more.csv", "id,name,summary\n1,Ash,first\n2,,two\n")
         error = self.fails(braid.KeyConflictError, self.graph.refresh)
         self.assertIn('"1" differs in name', error.message)

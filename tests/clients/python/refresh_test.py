@@ -103,6 +103,8 @@ class Refresh(BranchesCase):
             braid.init(path, infer=self.data(part(0, 4))) if seed % 3 == 0 else braid.connect(path))
         if seed % 3:
             graph.load(self.data(part(0, 4)))
+        graph.load(self.data({"Knows": part(0, 4)["Knows"]}), mode="merge",
+                   id_column="from_customer,to_customer")
         self.check(part(0, 4))
         for row in sum(part(4, 10).values(), []):
             change(choose, row)

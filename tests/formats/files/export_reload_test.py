@@ -131,7 +131,7 @@ class Reload:
         self.braid(f"init {options}", *shlex.split(OPTIONS))
         for edit in ("MATCH (c:Customer {id: 2}) SET c.note = 'none'",
                      "MATCH (o:Order {id: 1}) SET o.customer_id = 2",
-                     "MATCH (:Order {id: 2})-[e]-() DELETE e",
+                     "MATCH (o:Order {id: 2}) SET o.customer_id = null",
                      "CREATE (:Customer {id: 9})"):
             self.mutate("main", edit)
 

@@ -483,7 +483,8 @@ class Keys(LaterCase):
             self.load({"notes.csv": "id,entity_id n-2,e-4"}, "--mode", "merge")
             self.load({"entities.csv": "id,title e-4,Birch"}, "--mode", "merge")
             self.assertEqual(self.rows(text), "g-1,Alder g-2,Cedar n-1,Alder n-2,Birch")
-            self.assertIn("same value", self.load({"entities.csv": "id,title e-1,Elm"}, fails=True))
+            refusal = self.load({"entities.csv": "id,title e-1,Elm"}, fails=True)
+            self.assertIn("several Entity nodes have id = e-1", refusal)
 
 
 if __name__ == "__main__":
