@@ -49,6 +49,7 @@ class KeyedIds {
       }));
       if (!of_edges) BRAID_TRY(check_own_ids());
     }
+    BRAID_TRY(check_namesakes());
     BRAID_TRY(check_renamed_keys());
     is_rewriting_ = true;
     if (has_changes_) {
@@ -80,16 +81,18 @@ class KeyedIds {
     return is_of_row ? load_.rows.locate(error.with("row", ordinal)) : error;
   }
 
-  /// Some tables of edges name their nodes by an earlier key.
+  /// Some tables name the nodes by an earlier key.
   void list_former_keys() {
     for (const schema::NamedDeclaration& plan : load_.plan) {
       for (const auto& [word, arguments] : plan.clauses) {
-        const NodeKind* const kind = word == "endpoint_key" ? kinds_.find(arguments[0]) : nullptr;
+        const bool is_of_edges = word == "endpoint_key";
+        if (!is_of_edges && word != "former_key") continue;
+        const NodeKind* const kind = kinds_.find(is_of_edges ? arguments[0] : plan.labels.front());
         if (kind == nullptr) continue;
-        schema::KeyColumns columns{kind->label, kind->type,
-                                   properties_of(*kind->type, std::span(arguments).subspan(1))};
-        former_.try_emplace({kind, plan.labels.front()}, *kind, std::move(columns), stored_,
-                            load_.limits);
+        const auto names = std::span(arguments).subspan(is_of_edges ? 1 : 0);
+        schema::KeyColumns columns{kind->label, kind->type, properties_of(*kind->type, names)};
+        former_.try_emplace({kind, is_of_edges ? plan.labels.front() : ""}, *kind,
+                            std::move(columns), stored_, load_.limits);
       }
     }
   }
@@ -168,6 +171,43 @@ class KeyedIds {
     return ids;
   }
 
+  /// A row that has the former key of a node but not its new key may be that node or another one,
+  /// unless a further row is that node.
+  Status check_namesakes() {
+    for (const Rival& each : std::exchange(namesakes_, {})) {
+      BRAID_ASSIGN(const bool is_loaded, map_.contains({each.kind->type->id, each.holder, kTaken}));
+      if (is_loaded) continue;
+      return Error(ErrorCode::key_conflict,
+                   fmt::format(R"(the row with the key "{}" has the former key of {} "{}", whose )"
+                               "key differs",
+                               each.key, each.kind->label, each.holder))
+          .with("remedy",
+                "give that node the new value first; if the row is another node, use "
+                "<mode append>"_refs);
+    }
+    return Unit{};
+  }
+
+  /// A table that lacks the key of its nodes may have the former one. Returns whether it has.
+  Result<bool> identify_by_former_key(table::RowWrite& row, const NodeKind& kind) {
+    const auto former = former_.find({&kind, ""});
+    const std::string key =
+        former == former_.end() ? "" : RowFields(row).key(former->second.columns());
+    if (key.empty()) return false;
+    BRAID_ASSIGN(std::optional<std::string> id, by_former_key(kind, "", key));
+    if (id.value_or("").empty()) {
+      return Error(
+                 ErrorCode::constraint_violation,
+                 fmt::format("the row lacks the key of {} ({}), and no node has its former key {}",
+                             kind.label, fmt::join(kind.key, ", "), key))
+          .with("constraint", "key")
+          .with("remedy", "add the key to the table, or load the table that has this node first");
+    }
+    has_changes_ = has_changes_ || row.id != id;
+    row.id = std::move(id);
+    return true;
+  }
+
   /// `node` is null for an endpoint, which may also be an id.
   Result<std::optional<std::string>> find_stored(const NodeKind& kind, const std::string& key,
                                                  const RowFields* node) {
@@ -180,6 +220,10 @@ class KeyedIds {
     for (std::string& id : ids) {
       BRAID_ASSIGN(const auto own, stored_key(kind, id));
       if (own && (own->empty() || node == nullptr)) return std::optional(std::move(id));
+      if (own && load_.refresh == nullptr && load_.mode != table::WriteMode::append &&
+          schema::find_clause(schema::find_plan(load_.given, false, kind.label), "former_key") !=
+              nullptr)
+        namesakes_.push_back({&kind, key, id});
     }
     if (load_.refresh == nullptr) return std::optional<std::string>();
     BRAID_ASSIGN(auto id, load_.refresh->find_in_target(load_, kind, kind, key));
@@ -193,6 +237,11 @@ class KeyedIds {
     BRAID_ASSIGN(std::optional<std::string> id, known_id(kind, key));
     if (id) return *std::move(id);
     BRAID_ASSIGN(id, find_stored(kind, key, node));
+    if (!id && node == nullptr && !kind.type->is_schemaless) {
+      // An export names the endpoints by the ids of its nodes.
+      BRAID_ASSIGN(const bool is_loaded_id, map_.contains({kind.type->id, key, kRestated}));
+      if (is_loaded_id) return key;
+    }
     if (!id) {
       load_.keyed_labels.insert(kind.label);
       BRAID_ASSIGN(id, table::id_for_key(kind, key, !load_.is_only_branch,
@@ -341,6 +390,11 @@ class KeyedIds {
     const std::string key = node.key(kind);
     if (has_own_id(row, table, kind, key))
       return is_rewriting_ ? Unit{} : note_own_id(row, kind, key);
+    if (key.empty() && table != nullptr) {
+      BRAID_ASSIGN(const bool has_former_key, identify_by_former_key(row, kind));
+      if (has_former_key) keyed_tables_.insert(table);
+      if (has_former_key) return Unit{};
+    }
     if (table != nullptr) {
       bool& lacks_key = lacks_key_.try_emplace({table, &kind}, true).first->second;
       lacks_key = lacks_key && key.empty() && may_have_renamed_key(node, kind);
@@ -384,7 +438,7 @@ class KeyedIds {
   const schema::Bindings kinds_;
   table::SpillMap map_;
   table::NodeFinder stored_{image_, load_.finder_limits()};
-  /// By the kind of the nodes and the type of the edges.
+  /// By the kind of the nodes and the type of the edges, which is empty for tables of the nodes.
   std::map<std::pair<const NodeKind*, std::string>, TargetColumn> former_;
   const bool has_unknown_endpoints_ = load_.rows.has_unknown_endpoints();
   /// In a later attempt, the endpoints are the ids of the earlier one.
@@ -392,6 +446,7 @@ class KeyedIds {
   bool has_changes_ = false;
   bool is_rewriting_ = false;
   std::vector<Rival> rivals_;
+  std::vector<Rival> namesakes_;
   std::set<PlannedTable*> keyed_tables_;
   /// Whether may_have_renamed_key() holds for all rows.
   std::map<std::pair<const PlannedTable*, const NodeKind*>, bool> lacks_key_;

@@ -374,7 +374,8 @@ class RowMatcher {
 
   Status identify(table::RowWrite& row, Type& type) {
     BRAID_ASSIGN(row.id, map_.get_text({{}, std::to_string(row.ordinal), kPaired}));
-    const bool confirms = load_.table_in(load_.rows.current_file())->confirms_endpoints;
+    const PlannedTable* const file = load_.table_in(load_.rows.current_file());
+    const bool confirms = file != nullptr && file->confirms_endpoints;
     if (row.id) return confirms ? check_confirmed(row, type) : Unit{};
     const RowFields fields(row);
     const std::string text =

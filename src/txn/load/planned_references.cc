@@ -243,6 +243,19 @@ class ReferenceEdges {
     return map_.set({{}, id, kind.number}, is_stored ? kLoaded : kAdded);
   }
 
+  /// In a refresh, a loaded node may take the key of one that leaves.
+  Status drop_replaced(const PlannedReference& reference, const std::string& key,
+                       std::vector<std::string>& ids) {
+    if (load_.refresh == nullptr) return Unit{};
+    const auto all = load_.refresh->leaving().find(reference.target->type->id);
+    if (all == load_.refresh->leaving().end()) return Unit{};
+    const auto leaving = leaving_.try_emplace(all->first, all->second.begin(), all->second.end());
+    BRAID_ASSIGN(const std::string loaded, reference.targets->id_after(key, {}));
+    std::erase_if(
+        ids, [&](const auto& id) { return !loaded.empty() && leaving.first->second.contains(id); });
+    return Unit{};
+  }
+
   /// The id of the node that has this key after the load, or none, and whether that is new.
   Result<std::pair<std::string, bool>> find_target(const PlannedReference& reference,
                                                    const std::string& key) {
@@ -251,6 +264,7 @@ class ReferenceEdges {
     bool is_lost = false;
     if (reference.targets != nullptr) {
       if (overwritten_.contains(&kind)) ids.clear();
+      BRAID_TRY(drop_replaced(reference, key, ids));
       BRAID_ASSIGN(std::string id, reference.targets->id_after(key, ids));
       const bool is_other = std::ranges::count(ids, id) == 0;
       if (!id.empty()) return std::pair(std::move(id), is_other);
@@ -554,6 +568,7 @@ class ReferenceEdges {
   load::BlockBuilder added_;
   bool has_generated_ids_ = false;
   std::size_t file_ = 0;
+  std::map<TableId, std::set<std::string_view>> leaving_;
   bool has_sums_ = false;
   std::uint64_t updated_rows_ = 0;
   std::uint64_t scanned_rows_ = 0;

@@ -237,6 +237,8 @@ Status Refresh::keep_loads(std::string_view branch, Position horizon) {
   BRAID_ASSIGN(write::SupplyState known,
                state_of_base(history::AncestryIndex(store_, *target.root), versions, pending,
                              /*with_claims=*/false));
+  // After a merge of refreshes, the last version would be rebuilt from commits that expire.
+  const bool is_rebuilt = !pending.changes.empty();
   std::optional<PastLoad> last;
   for (AdoptedLoad& each : enter_loads(store_, std::move(pending.loads), known.suppliers)) {
     // The commit before a load is needed too, unless only loads have written it.
@@ -244,11 +246,12 @@ Status Refresh::keep_loads(std::string_view branch, Position horizon) {
     const bool expires = at < horizon || (at == horizon && !each.load.follows_only_loads);
     if (expires && is_of_tables(each.load)) last = std::move(each.load);
   }
-  if (!last) return Unit{};
-  Result<history::CommitView> loaded = history::view_of(store_, *target.root, last->commit);
+  if (!last && !is_rebuilt) return Unit{};
+  Result<history::CommitView> loaded =
+      is_rebuilt ? target : history::view_of(store_, *target.root, last->commit);
   if (!loaded) return is_expired(loaded.error()) ? Status(Unit{}) : loaded.error();
   // The mark belongs to the load's commit, so that the branches that began after it have it too.
-  if (last->is_own) target = {target.root, loaded->branch, loaded->image};
+  if (is_rebuilt || last->is_own) target = {target.root, loaded->branch, loaded->image};
   const history::Lineage lineage = history::lineage_of(target.branch);
   BRAID_TRY(restore_base(target));
   BRAID_TRY(close_base());

@@ -178,12 +178,16 @@ TypeDefinition merge_type(const TypeSlot& slot, AttributeMerger& merger) {
     return has_members(slot, tuple, side);
   };
   const std::string name = all.value(&TypeDefinition::name);
+  // A key can only go (schema::keeps_ids()), or come back when that is undone.
+  const bool is_undone =
+      slot.sides[kBase] && slot.sides[kBase]->key.empty() && all.ours->key.empty();
+  const Tuple& key = all.theirs->key.empty() || is_undone ? all.theirs->key : all.ours->key;
   return {name,
           all.or_from(none).annotations(name),
           all.list(&TypeDefinition::interfaces, kAlwaysRemoved),
           all.value(&TypeDefinition::endpoints),
           all.value(&TypeDefinition::cardinality),
-          all.theirs->key.empty() ? Tuple() : all.ours->key,  // see schema::keeps_ids()
+          key,
           all.list(&TypeDefinition::uniques, is_removed),
           all.list(&TypeDefinition::indexes, is_removed),
           all.list(&TypeDefinition::interface_pairs, kAlwaysRemoved)};

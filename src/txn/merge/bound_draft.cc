@@ -84,6 +84,15 @@ class BoundDraft final : public table::FinalRows {
     return draft_.store().step_row();
   }
 
+  /// An edge that comes back may repeat one that the foreign key has given since, under another id.
+  Status check_added(const PlanBinder::Link& link) {
+    if (binder_.check_written(link, /*is_added=*/true)) return Unit{};
+    const schema::RecordType& type = *link.reference->owner->type;
+    BRAID_ASSIGN(const MaybeRow owner, draft_.peek(type.id, link.owner));
+    if (owner) binder_.add_node(type, nullptr, *owner);
+    return Unit{};
+  }
+
   /// Returns whether it has changed the draft.
   Result<bool> derive_edges() {
     BRAID_ASSIGN(std::vector<PlanBinder::EdgeChange> changes, binder_.edge_changes());
@@ -194,6 +203,9 @@ Result<std::optional<Deadlock>> resolve_references(Draft& draft, const MergedTab
     BRAID_TRY(rows.for_each_written([&](const PlanBinder::Link& link, bool) -> Status {
       BRAID_TRY(rows.compare_with_theirs(tables.at(link.reference->owner->type->id), link.owner));
       return rows.compare_with_theirs(tables.at(link.reference->target->type->id), link.target);
+    }));
+    BRAID_TRY(rows.for_each_written([&](const PlanBinder::Link& link, bool is_added) {
+      return is_added ? rows.check_added(link) : Unit{};
     }));
     BRAID_ASSIGN(const bool has_changed, rows.derive_edges());
     if (!has_changed) return std::optional<Deadlock>();

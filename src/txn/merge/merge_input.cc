@@ -5,6 +5,7 @@
 #include <span>
 
 #include "base/util/references.h"
+#include "storage/manifest/hidden_branch.h"
 #include "storage/schema/load_declaration.h"
 #include "txn/merge/merged_models.h"
 #include "txn/merge/schema_merge.h"
@@ -159,7 +160,7 @@ Status check_keeps_a_key(const schema::Schema& ours, const schema::Schema& merge
       const auto* const plan = schema::find_plan(of.document().named, false, type.name);
       return schema::find_clause(plan, clause) != nullptr;
     };
-    if (type.is_keyed() || !has(ours, "former_key") || has(merged, "key")) continue;
+    if (!has(ours, "former_key") || (has(merged, "key") && !type.is_keyed())) continue;
     return Error(ErrorCode::unsupported,
                  "the change of the key of " + type.name + " cannot be undone")
         .with("type", type.name)
@@ -218,7 +219,9 @@ Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& chang
                                                inputs.theirs->catalog()},
                                               supply));
   BRAID_ASSIGN(merged.catalog, merge_models(merged, inputs.ours->catalog(), conflicts));
-  if (merged.catalog != nullptr)
+  // The source branch of a refresh returns to an earlier version with all its rows.
+  if (merged.catalog != nullptr &&
+      !manifest::is_of_refresh(inputs.ours->commits().front()->branch.name))
     BRAID_TRY(check_keeps_a_key(inputs.ours->schema(), merged.catalog->schema()));
   return merged;
 }

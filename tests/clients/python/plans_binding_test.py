@@ -66,7 +66,53 @@ class Keys(Shop):
         self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2), (14, 9)])
 
 
+class ChangedKeys(Shop):
+    def change_key(self, text=CUSTOMERS, mode="refresh", graph=None):
+        self.load(text, "customers.csv", "Customer", graph, infer=True, id_column="email",
+                  mode=mode)
+
+    def test_a_table_with_only_the_former_key_updates_the_same_nodes(self):
+        self.change_key()
+        self.load("id,name\n1,Anne\n", "names.csv", "Customer", mode="merge")
+        self.fails(braid.ConstraintViolationError, self.load, "id,name\n8,Hal\n", "names.csv",
+                   "Customer", mode="merge")
+        self.assertEqual(self.rows(NAMES), [(1, "Anne"), (2, "Bob"), (3, "Cat")])
+
+    def test_a_row_that_has_only_the_former_key_of_a_node_is_refused(self):
+        self.fails(braid.KeyConflictError, self.change_key, CUSTOMERS.replace("c@", "k@"), "merge")
+        self.assertEqual(len(self.rows(NAMES)), 3)
+
+    def test_the_edges_pass_to_a_node_that_replaces_another(self):
+        self.change_key()
+        self.file("customers.csv", CUSTOMERS.replace("Bob,b@", "Rob,r@"))
+        self.graph.refresh()
+        self.assertEqual(self.rows(NAMES), [(1, "Ann"), (2, "Rob"), (3, "Cat")])
+        self.assert_bound()
+
+    def test_a_branch_that_has_the_former_key_can_be_refreshed(self):
+        self.graph.refresh()
+        self.change_key(graph=self.graph.create_branch("side"))
+        self.file("customers.csv", CUSTOMERS.replace("Bob", "Rob"))
+        self.graph.refresh()
+        self.graph.merge("side")
+        self.assertEqual(self.rows(NAMES), [(1, "Ann"), (2, "Rob"), (3, "Cat")])
+
+    def test_an_export_loads_into_a_new_graph(self):
+        self.change_key()
+        files = self.graph.export(self.folder / "export", format="csv")
+        with braid.init(self.folder / "copy", self.graph.schema()) as copy:
+            copy.load(files)
+            self.assertEqual(self.rows(EDGES, copy), [(11, 1), (12, 2), (13, 2)])
+
+
 class ForeignKeys(Shop):
+    def test_a_revert_does_not_repeat_an_edge_that_has_returned(self):
+        self.graph.execute("MATCH (o:Order {id: 11}) SET o.customer_id = null")
+        cleared = self.head()
+        self.graph.execute("MATCH (o:Order {id: 11}) SET o.customer_id = 1")
+        self.graph.revert(cleared)
+        self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2)])
+
     def test_an_edge_cannot_be_written_against_its_column(self):
         for text in ("MATCH (:Order {id: 11})-[e]->() DELETE e",
                      "MATCH (o:Order {id: 11}), (c:Customer {id: 3}) "
@@ -127,6 +173,14 @@ class ForeignKeys(Shop):
 
 class TypedKeys(Keys):
     flags = ()
+
+
+class TypedChangedKeys(ChangedKeys):
+    flags = ()
+
+    def test_the_loss_of_the_declared_key_is_not_reverted(self):
+        self.change_key()
+        self.fails(braid.UnsupportedError, self.graph.revert, self.head())
 
 
 class TypedForeignKeys(ForeignKeys):

@@ -74,6 +74,17 @@ class Expired(RefreshCase):
             self.load("id,name\n1,Ash\n2,Birch\n", graph=graph, mode="refresh")
             self.assertEqual(self.rows(graph=graph), [(1, "Ash", None)])
 
+    def test_the_version_of_merged_refreshes_survives_a_cleanup(self):
+        self.load()
+        side = self.graph.create_branch("side")
+        self.refresh()
+        for name in "Ash", "Aspen", "Acacia":
+            self.refresh(FIRMS.replace("Alder", name), graph=side)
+        self.graph.merge("side")
+        self.expire()
+        self.load("id,name\n1,Acacia\n2,Beech\n", mode="refresh")
+        self.assertEqual(self.rows(), [(1, "Acacia", None), (2, "Beech", None)])
+
 
 class TypedSharedCells(Typed, SharedCells):
     pass
