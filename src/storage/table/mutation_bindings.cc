@@ -69,7 +69,7 @@ class MutationBuilder::Binding final : public FinalRows {
       if (known(table, edge.id)) return Unit{};
       BRAID_ASSIGN(StoredRow stored, image_.read(table_id, edge.pointer));
       const RowChange* const edited = edit_of(table, stored.row.id);
-      found.push_back(edited != nullptr ? edited->row : std::move(stored.row));
+      found.push_back(edited != nullptr ? edited->row : stored.row);
       return Unit{};
     }));
     return found;
