@@ -86,8 +86,11 @@ class BoundDraft final : public table::FinalRows {
 
   /// An edge that comes back may repeat one that the foreign key has given since, under another id.
   Status check_added(const PlanBinder::Link& link) {
-    if (binder_.check_written(link, /*is_added=*/true)) return Unit{};
     const schema::RecordType& type = *link.reference->owner->type;
+    const auto drafted = draft_.rows(type.id).find(link.owner);
+    const bool is_new = drafted != draft_.rows(type.id).end() &&
+                        (!drafted->second.before || drafted->second.is_suspect);
+    if (is_new || binder_.check_written(link, /*is_added=*/true)) return Unit{};
     BRAID_ASSIGN(const MaybeRow owner, draft_.peek(type.id, link.owner));
     if (owner) binder_.add_node(type, nullptr, *owner);
     return Unit{};
