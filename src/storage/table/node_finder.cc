@@ -149,10 +149,15 @@ Status NodeFinder::scan_keys(Search& search) {
 
 Result<std::vector<std::string>> NodeFinder::find(const schema::KeyColumns& columns,
                                                   const std::string& key) {
+  constexpr std::uint64_t kForgottenLookups = 16;  // a small write needs no map
   BRAID_ASSIGN(Search* const search, search_of(columns));
   const schema::KeyColumns& own = search->asked->columns;
   std::vector<std::string> ids;
   if (search->stored_rows && !search->is_scanned) {
+    // Many rows name the same node, so a lookup that has found one is remembered.
+    const SpillMap::Key answer{own.type->id, key, search->number};
+    BRAID_ASSIGN(auto known, scanned_.get_text(answer));
+    if (known) return std::vector{*std::move(known)};
     const auto add = [&](const RowImage& row) -> Status {
       if (RowFields(*own.type, row).key(own) == key && std::ranges::count(ids, row.id) == 0)
         ids.push_back(row.id);
@@ -162,6 +167,8 @@ Result<std::vector<std::string>> NodeFinder::find(const schema::KeyColumns& colu
                                           ? Result<bool>(false)
                                           : look_up(own, &key, add));
     if (!is_found) BRAID_TRY(scan_keys(*search));
+    if (is_found && ids.size() == 1 && lookups_ > kForgottenLookups)
+      BRAID_TRY(scanned_.set_text(answer, ids.front()));
   }
   if (search->is_scanned) {
     BRAID_ASSIGN(const auto known, scanned_.get_text({{}, key, search->number}));
