@@ -45,7 +45,7 @@ class Refresh {
   /// would, so that the commits of their loads can expire. It makes no commit on the branch.
   Status keep_loads(std::string_view branch, Position horizon);
   /// Releases what no later refresh needs. Call it last, whatever has happened.
-  Status release() const;
+  Status release();
 
  private:
   using Planner = std::function<Result<std::optional<PlannedCommit>>(const history::CommitView&,

@@ -267,7 +267,7 @@ Status Refresh::keep_loads(std::string_view branch, Position horizon) {
   return marks.flush();
 }
 
-Status Refresh::release() const {
+Status Refresh::release() {
   if (is_pending_) return Unit{};
   BRAID_ASSIGN(const auto root, writer_.root());
   BRAID_ASSIGN(const std::set<Position> needed,
@@ -283,7 +283,10 @@ Status Refresh::release() const {
     }
   }
   const manifest::Branch* const source = root->branch(manifest::kSourceBranch);
-  return source == nullptr || keeps_any ? Unit{} : write::delete_if_unmoved(gateway, *source, own_);
+  if (source == nullptr) return Unit{};
+  if (!keeps_any) return write::delete_if_unmoved(gateway, *source, own_);
+  // At the head of the source branch, a version that was not applied would outlive any cleanup.
+  return after_ && !needed.contains(after_->position) ? move_source_to(before_) : Unit{};
 }
 
 }  // namespace braid::merge

@@ -47,6 +47,18 @@ class Refreshes(KillCase):
     def test_a_later_refresh(self):
         self.assert_kills_lose_nothing("refresh")
 
+    def test_a_killed_cleanup_keeps_the_version_of_a_load(self):
+        self.create("node Person { name: String @key, age: I64? }", [])
+        self.save(Alice=30, Bob=40, Carol=50)
+        self.braid("load --data people.csv --type Person")
+        self.braid("mutate -e", "MATCH (p:Person {name: 'Alice'}) SET p.age = 31")
+        self.save(Alice=30, Bob=41, Dan=20)
+        for _ in self.each_kill(CALLS, "cleanup --keep 1 --yes"):
+            self.braid("cleanup --keep 1 --yes")
+            self.braid("refresh")
+            self.assertEqual(self.ages(), AFTER)
+            self.verify()
+
     def test_a_changed_source_has_its_old_or_its_new_location(self):
         self.create("node Person { name: String @key, age: I64? }", [])
         self.save(Alice=31, Bob=40, Carol=50)

@@ -89,6 +89,18 @@ class ChangedKeys(Shop):
         self.assertEqual(self.rows(NAMES), [(1, "Ann"), (2, "Rob"), (3, "Cat")])
         self.assert_bound()
 
+    def test_cleanup_removes_the_rows_of_a_dry_run_that_changes_the_plan(self):
+        self.graph.refresh()
+        self.load(CUSTOMERS + "4,Zebrawood,z@example.org\n", "customers.csv", "Customer",
+                  infer=True, id_column="email", mode="refresh", dry_run=True)
+        self.graph.execute("CREATE (:Customer {id: 9})")
+        self.graph.command("cleanup", keep=1, yes=True)
+        files = [path for path in self.path.rglob("*") if path.is_file()]
+        self.assertEqual([path for path in files if b"Zebrawood" in path.read_bytes()], [])
+        self.file("customers.csv", CUSTOMERS.replace("Bob", "Rob"))
+        self.graph.refresh()
+        self.assertEqual(self.rows(NAMES), [(1, "Ann"), (2, "Rob"), (3, "Cat"), (9, None)])
+
     def test_a_branch_that_has_the_former_key_can_be_refreshed(self):
         self.graph.refresh()
         self.change_key(graph=self.graph.create_branch("side"))

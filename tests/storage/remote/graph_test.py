@@ -92,6 +92,22 @@ class OnEveryBackEnd:
         self.assertGreater(self.json("doctor")["objects_bytes"], 250_000)
         self.verify()
 
+    def test_another_machine_compares_each_source_with_its_last_version(self):
+        self.create()
+        (self.folder / "staff.csv").write_text("name,age\nDan,20\nEve,21\n")
+        (self.folder / "ages.csv").write_text("name,age\nDan,25\n")
+        refresh = "load --type Person --mode refresh --data "
+        self.braid("load --type Person --data staff.csv")
+        self.braid("mutate -e", "MATCH (p:Person {name: 'Eve'}) DELETE p")
+        self.braid("cleanup --keep 1 --yes")
+        self.change_machine()
+        self.braid(refresh + "ages.csv --source ages")
+        self.change_machine()
+        self.braid(refresh + "staff.csv")
+        people = self.people()
+        self.assertEqual((people["Dan"]["age"], "Eve" in people), (25, False))
+        self.verify()
+
     def test_another_machine_finds_stale_work_and_keeps_what_a_finder_says(self):
         self.create()
         for document, names in ("a.pdf", ["Dan", "Eve"]), ("b.pdf", ["Dan"]):  # the second is idle
