@@ -136,7 +136,9 @@ ConfirmedChange confirmed_of(const PreparedChange& change) {
   for (const std::string& key : out.footprint.keys) bytes += key.size();
   if (bytes > kConfirmedKeysBytesMax) widen_keys(out.footprint);
   widen_predicates(out.footprint);
-  if (!out.footprint.tables.empty()) out.reliance = change.reliance;
+  // A predicate cannot be stored, so every row of its table counts.
+  if (!out.footprint.tables.empty() && change.built.footprint.predicates.empty())
+    out.reliance = change.reliance;
   if (!change.built.marks.empty()) out.commit_footprint = change.built.marks.front().detail;
   return out;
 }

@@ -67,13 +67,22 @@ class OwnRows {
  private:
   bool is_relied_on(TableId table) const {
     const std::vector<TableId>& tables = change_.built.footprint.tables;
-    return std::find(tables.begin(), tables.end(), table) != tables.end();
+    return std::find(tables.begin(), tables.end(), table) != tables.end() ||
+           std::ranges::count(change_.built.footprint.predicates, table, &table::Predicate::table) >
+               0;
+  }
+
+  bool is_looked_for(TableId table, const table::RowChange& other) const {
+    return other.kind != table::ChangeKind::remove &&
+           std::ranges::any_of(change_.built.footprint.predicates, [&](const auto& each) {
+             return each.table == table && each.may_mean({&other.row, 1});
+           });
   }
 
   // C21. A row that the load looked for is in its files, or was there when it was prepared: as the
   // end of an edge, or with the values that it wants.
   Result<bool> touches(TableId table, const table::RowChange& other) {
-    if (++steps_ > steps_max_) return true;
+    if (++steps_ > steps_max_ || is_looked_for(table, other)) return true;
     const bool was_present = other.kind != table::ChangeKind::insert &&
                              other.previous <= change_.built_on.value_or(change_.token.based_on);
     if (was_present && change_.reliance == Reliance::kOwnAndPresentRows) return true;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/commit/past_writes.h"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <set>
@@ -182,7 +183,9 @@ Result<std::string> touched_keys(const PreparedChange& change, const log::Commit
 bool is_told_by_own_rows(const PreparedChange& change) {
   const table::Footprint& footprint = change.built.footprint;
   return change.reliance != Reliance::kAnyRow && !footprint.tables.empty() &&
-         footprint.keys.empty() && footprint.predicates.empty();
+         footprint.keys.empty() && std::ranges::all_of(footprint.predicates, [](const auto& each) {
+           return each.may_mean != nullptr;
+         });
 }
 
 bool is_forgotten_history(const Error& refusal) {

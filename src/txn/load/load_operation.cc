@@ -295,6 +295,13 @@ class LoadAttempts {
            rows_.built_bytes() <= share_of(options_, kPiecesShare) / 2;
   }
 
+  /// What the plan has made the load read, beside its rows.
+  table::Footprint reads(const table::Image& image) const {
+    table::Footprint reads = planned_.reads();
+    if (grown_ == nullptr) reads.add(planned_.key_reads(image));
+    return reads;
+  }
+
   Result<commit::Outcome> commit_whole(commit::PreparedChange& change, const table::Image& image) {
     BRAID_TRY(limits_.progress.begin("writing"));
     if (all_ == nullptr) {
@@ -305,10 +312,9 @@ class LoadAttempts {
       change.reliance = commit::Reliance::kAnyRow;
     BRAID_TRY(planned_.store(writer_, image, grown_, change));
     BRAID_ASSIGN(const auto marks, inputs_.marks());
-    table::Footprint reads = planned_.reads();
-    if (grown_ == nullptr) reads.add(planned_.key_reads(image));
-    change.build = [marks, rows = all_, build = build_, reads, &budget = budget_, grown = grown_,
-                    kept_alive = catalog_, gaps = vector_gaps_](const table::Image& of) {
+    change.build = [marks, rows = all_, build = build_, reads = reads(image), &budget = budget_,
+                    grown = grown_, kept_alive = catalog_,
+                    gaps = vector_gaps_](const table::Image& of) {
       Result<table::BuiltChanges> built =
           table::build_changes(*rows, build, of, [&budget] { return budget.poll(); });
       if (built) built->footprint.add(reads);
@@ -342,7 +348,7 @@ class LoadAttempts {
     for (const table::Pin& pin : staged.pins) written += pin.summary.rows;
     if (written == rows_.size() && change.reliance == commit::Reliance::kOwnAndPresentRows)
       change.reliance = commit::Reliance::kOwnRows;
-    change.built.footprint.add(planned_.reads());
+    change.built.footprint.add(reads(image));
     if (grown_ != nullptr) grown_->add_reads(change.built.footprint);
     BRAID_TRY(planned_.store(writer_, image, grown_, change));
     BRAID_TRY(record_models(writer_, vector_gaps_, change));

@@ -4,6 +4,8 @@
 import contextlib
 import random
 import subprocess
+import threading
+import time
 import unittest
 
 import braid
@@ -64,6 +66,32 @@ class Keys(Shop):
         self.assertEqual(self.rows(NAMES), [(1, "Ann"), (2, "Robert"), (9, "Cat")])
         self.load("id,customer_id,total\n14,9,40\n", "more.csv", "Order")
         self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2), (14, 9)])
+
+
+class KeysOfStatements(Shop):
+    def test_a_large_load_and_a_statement_beside_it_do_not_repeat_a_key(self):
+        rows = 20_000
+        self.graph.load(self.file("pets.csv", "id,name\n1,Cat\n2,Dog\n"), "Pet", infer=True)
+
+        def take(key, delay):
+            time.sleep(delay)
+            with contextlib.suppress(braid.KeyConflictError):
+                self.graph.execute("MATCH (c:Pet {name: 'Cat'}) SET c.id = $key", {"key": key})
+
+        seconds = 0
+        for step in range(9):
+            first = (step + 1) * rows
+            lines = "".join(f"{key},n{key}\n" for key in range(first, first + rows))
+            path = self.file(f"more{step}.csv", "id,name\n" + lines)
+            statement = threading.Thread(target=take, args=(first + 7, step * seconds / 9))
+            statement.start()
+            began = time.monotonic()
+            with contextlib.suppress(braid.KeyConflictError):
+                self.graph.load(path, "Pet")
+            seconds = max(seconds, time.monotonic() - began)
+            statement.join()
+            holders = self.rows(f"MATCH (c:Pet {{id: {first + 7}}}) RETURN count(c)")
+            self.assertEqual(holders, [(1,)])
 
 
 class ChangedKeys(Shop):
