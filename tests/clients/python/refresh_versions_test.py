@@ -41,6 +41,22 @@ class SharedCells(RefreshCase):
         self.graph.refresh("names")
         self.assertEqual(self.names()[0], "Ash")
 
+    def test_a_restored_backup_knows_what_each_source_said(self):
+        self.expire()
+        self.cli("backup", self.path, "backup")
+        self.cli("restore", "backup", "restored")
+        with braid.connect(self.folder / "restored") as restored:
+            self.refresh(FIRMS.replace("Birch", "Beech"), graph=restored)
+            self.assertEqual([row[1] for row in self.rows(graph=restored)],
+                             ["Alder Ltd", "Beech", "Cedar"])
+
+    def test_an_erasure_removes_the_values_of_both_sources(self):
+        self.graph.command("erase", node=["Firm", "1"], yes=True)
+        self.graph.refresh()
+        self.assertEqual(self.names(), ["Birch", "Cedar"])
+        self.assertFalse([path for path in self.path.rglob("*")
+                          if path.is_file() and b"Alder" in path.read_bytes()])
+
 
 class Unstored(RefreshCase):
     def is_stored(self, text):
