@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <type_traits>
 #include <variant>
 #include <vector>
 
@@ -92,22 +93,36 @@ class Value {
   bool is_null() const { return std::holds_alternative<Null>(data_); }
   template <class T>
   bool is() const {
+    if constexpr (std::is_same_v<T, List> || std::is_same_v<T, std::uint64_t>) {
+      if (is_packed_) return std::is_same_v<T, List>;
+    }
     return std::holds_alternative<T>(data_);
   }
   /// nullptr unless it holds a T.
   template <class T>
   const T* as() const {
-    return std::get_if<T>(&data_);
+    if constexpr (std::is_same_v<T, List>) return std::get_if<T>(&variant());
+    return is<T>() ? std::get_if<T>(&data_) : nullptr;
   }
   Tag tag() const { return tag_; }
-  const Variant& variant() const { return data_; }
+  const Variant& variant() const { return is_packed_ ? unpacked() : data_; }
   friend bool operator==(const Value& left, const Value& right) { return left.equals(right); }
+
+  /// Braid keeps a long List of floats packed until its elements are read. Programs do not need
+  /// these three members, which base/value/float_list.h uses.
+  struct Packed;
+  static Value adopting(const Packed* packed);
+  const Packed* packed() const { return is_packed_ ? packed_numbers() : nullptr; }
 
  private:
   bool equals(const Value& other) const;
+  const Packed* packed_numbers() const;
+  const Variant& unpacked() const;
 
   [[no_unique_address]] Variant data_;  // lets the tag use its padding
   Tag tag_ = Tag::kNone;
+  /// If it is set, the variant holds the address of a Packed as a std::uint64_t.
+  bool is_packed_ = false;
 };
 
 /// Where a parameter comes from: its name (without '$') to its value.

@@ -22,6 +22,8 @@
 #include "clients/capi/arrow_stream.h"
 #include "clients/capi/connection.h"
 #include "query/datum/convert.h"
+#include "base/value/float_list.h"
+#include <memory>
 
 namespace braid::python {
 
@@ -74,6 +76,37 @@ inline Value integer_value(py::handle number) {
   raise_error({ErrorCode::type_error, "an integer does not fit in 64 bits; pass a float or a str"});
 }
 
+/// The numbers of a contiguous NumPy array of one dimension, if they are F32 or F64. A subclass may
+/// mean more than its buffer says, as a masked array does.
+inline std::optional<Value> array_floats(py::handle given) {
+  if (std::string_view(Py_TYPE(given.ptr())->tp_name) != "numpy.ndarray") return std::nullopt;
+  Py_buffer buffer;
+  if (PyObject_GetBuffer(given.ptr(), &buffer, PyBUF_ND | PyBUF_FORMAT) != 0) {
+    PyErr_Clear();
+    return std::nullopt;
+  }
+  const std::unique_ptr<Py_buffer, decltype(&PyBuffer_Release)> held(&buffer, PyBuffer_Release);
+  const std::string_view format = buffer.format;
+  if (buffer.ndim != 1 || (format != "f" && format != "d")) return std::nullopt;
+  using enum columnar::FloatSpan::Layout;
+  return columnar::float_list(
+      {{static_cast<const char*>(buffer.buf), static_cast<std::size_t>(buffer.len)},
+       format == "f" ? kSingles : kDoubles});
+}
+
+/// The numbers of a long list or tuple that has only floats.
+inline std::optional<Value> sequence_floats(PyObject* given) {
+  const std::span items(PySequence_Fast_ITEMS(given), static_cast<std::size_t>(Py_SIZE(given)));
+  if (items.size() < columnar::kPackedFloatsMin || !PyFloat_Check(items[0])) return std::nullopt;
+  std::vector<double> numbers;
+  numbers.reserve(items.size());
+  for (PyObject* const item : items) {
+    if (!PyFloat_Check(item)) return std::nullopt;
+    numbers.push_back(PyFloat_AS_DOUBLE(item));
+  }
+  return columnar::float_list(columnar::FloatSpan(std::span<const double>(numbers)));
+}
+
 inline Value to_value(py::handle given, std::size_t depth = 0) {
   PyObject* const raw = given.ptr();
   if (given.is_none()) return {};
@@ -86,7 +119,10 @@ inline Value to_value(py::handle given, std::size_t depth = 0) {
     raise_error({ErrorCode::resource_limit, "a value contains itself or has more than 128 levels"});
   // A hook can run any code, which may change the container.
   const auto held = py::reinterpret_borrow<py::object>(given);
+  if (auto floats = array_floats(given)) return *std::move(floats);
   if (PyList_Check(raw) || PyTuple_Check(raw)) {
+    const bool is_plain = PyList_CheckExact(raw) || PyTuple_CheckExact(raw);
+    if (auto floats = is_plain ? sequence_floats(raw) : std::nullopt) return *std::move(floats);
     Value::List list;
     list.reserve(static_cast<std::size_t>(Py_SIZE(raw)));
     for (const py::handle item : held) list.push_back(to_value(item, depth + 1));
@@ -210,6 +246,16 @@ struct ToPython {
     for (const T& item : items) list.append(to_python(item));
     return list;
   }
+  py::object operator()(const Value::Vector& vector) const {
+    return (*this)(columnar::FloatSpan(std::span(vector)));
+  }
+  py::object operator()(const columnar::FloatSpan& floats) const {
+    py::list list(floats.size());
+    floats.for_each([&list](std::size_t at, double number) {
+      PyList_SET_ITEM(list.ptr(), static_cast<Py_ssize_t>(at), py::float_(number).release().ptr());
+    });
+    return list;
+  }
   py::object operator()(const Value::Object& object, std::size_t first = 0) const {
     py::dict members;
     for (std::size_t i = first; i < object.names.size(); ++i)
@@ -219,6 +265,7 @@ struct ToPython {
 };
 
 inline py::object to_python(const Value& value) {
+  if (const auto floats = columnar::floats_of(value)) return ToPython()(*floats);
   if (is_plain_element(value)) {
     const Value::Object& object = *value.as<Value::Object>();
     return element_object(

@@ -22,18 +22,18 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const auto absent = columnar::find_member(bytes, "\xff");
   const bool is_list = columnar::for_each_element(bytes, columnar::view_document).ok();
-  const auto document = columnar::decode_document(bytes);
+  const auto document = columnar::decode_stored_document(bytes);
   if (!document) {
     require(document.error().code() == braid::ErrorCode::corrupt);
     return 0;
   }
-  require(columnar::encode_document(*document) == bytes);
+  require(columnar::encode_stored_document(*document) == bytes);
   require(absent.ok() && !absent->has_value() && is_list == document->is<braid::Value::List>());
   const auto* object = document->as<braid::Value::Object>();
   const braid::Status visited =
       columnar::for_each_member(bytes, [&](std::string_view key, std::string_view member) {
         require(*columnar::find_member(bytes, key) == member);
-        require(columnar::encode_document(*columnar::find_member(*object, key)) == member);
+        require(columnar::encode_stored_document(*columnar::find_member(*object, key)) == member);
       });
   require(visited.ok() == (object != nullptr));
   return 0;

@@ -6,6 +6,7 @@
 
 #include "base/budget/request_memory.h"
 #include "base/env/memory_limit.h"
+#include "base/value/float_list.h"
 #include "braid/caller.h"
 
 namespace braid::base {
@@ -159,6 +160,7 @@ std::uint64_t memory_of(const Value& value) {
   if (const auto* text = value.as<std::string>()) return bytes + text->size();
   if (const auto* blob = value.as<Blob>()) return bytes + blob->bytes.size();
   if (const auto* vector = value.as<Value::Vector>()) return bytes + vector->size() * sizeof(float);
+  if (const auto floats = columnar::floats_of(value)) return bytes + floats->bytes().size();
   if (const auto* object = value.as<Value::Object>()) return bytes + memory_of(*object);
   if (const auto* list = value.as<Value::List>()) {
     for (const Value& element : *list) bytes += memory_of(element);

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/util/assert.h"
+#include "base/value/float_list.h"
 
 namespace braid::columnar {
 namespace {
@@ -65,6 +66,8 @@ void put_real(base::ByteWriter& writer, double value) {
 
 void put_vector(base::ByteWriter& writer, const Value::Vector& vector) {
   put_form(writer, Form::vector);
+  if (const FloatSpan numbers{std::span(vector)}; numbers.is_finite())
+    return writer.raw(numbers.bytes());
   for (const float element : vector) {
     writer.u32(std::isnan(element) ? 0x7FC00000 : std::bit_cast<std::uint32_t>(element));
   }

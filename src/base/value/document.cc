@@ -2,7 +2,6 @@
 #include "base/value/document.h"
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <cmath>
 #include <functional>
@@ -14,7 +13,6 @@
 
 #include "base/util/assert.h"
 #include "base/value/document_text.h"
-#include "base/value/float_elements.h"
 #include "base/value/value_codec.h"
 
 namespace braid::columnar {
@@ -34,10 +32,21 @@ enum class Marker : std::uint8_t {
   kDateTime = 9,
   kList = 10,
   kObject = 11,
+  kSingles = 12,
+  kDoubles = 13,
 };
 /// The marker of a temporal string or a point is this number plus its Value::Tag.
 constexpr std::uint8_t kTemporalMarkerBase = 16;
 constexpr std::uint64_t kCanonicalNan = 0x7FF8000000000000;
+
+constexpr auto kFloatElementBytes = static_cast<std::size_t>(FloatSpan::Layout::kElements);
+
+/// Whether lists are packed only where the other side has them so, or never, or wherever possible.
+enum class Packing : std::uint8_t { kKept, kPlain, kPacked };
+
+Marker marker_of(FloatSpan::Layout packing) {
+  return packing == FloatSpan::Layout::kSingles ? Marker::kSingles : Marker::kDoubles;
+}
 
 bool is_text_tag(Value::Tag tag) {
   return (tag >= Value::Tag::kDate && tag <= Value::Tag::kDuration) || tag == Value::Tag::kPoint;
@@ -77,11 +86,10 @@ Result<Value> canonical_at(const Value& value, std::size_t depth) {
   if (const auto* number = value.as<std::uint64_t>()) {
     return std::in_range<std::int64_t>(*number) ? Value(static_cast<std::int64_t>(*number)) : value;
   }
+  if (const auto* vector = value.as<Value::Vector>())
+    return float_list(FloatSpan(std::span(*vector)));
+  if (floats_of(value) && depth < kDocumentDepthMax) return value;
   Value::List children;
-  if (const auto* vector = value.as<Value::Vector>()) {
-    for (const float element : *vector) children.emplace_back(static_cast<double>(element));
-    return Value(std::move(children));
-  }
   const auto* object = value.as<Value::Object>();
   const auto* list = object != nullptr ? &object->values : value.as<Value::List>();
   if (list == nullptr) return value;
@@ -94,7 +102,7 @@ Result<Value> canonical_at(const Value& value, std::size_t depth) {
       BRAID_ASSIGN(children.emplace_back(), canonical_at(child, depth + 1));
     }
   }
-  if (object == nullptr) return Value(std::move(children));
+  if (object == nullptr) return list_value(std::move(children));
   if (object->names.size() != children.size()) return not_a_document("a malformed object");
   Value::Object sorted{object->names, std::move(children)};
   sort_members(sorted);
@@ -120,6 +128,8 @@ class DocumentCheck {
     }
     if (text != nullptr) return check_text(*text);
     if (const auto* blob = value.as<Blob>()) return count(blob->bytes.size());
+    if (const auto floats = floats_of(value); floats && depth < kDocumentDepthMax)
+      return count(floats->size() * sizeof(std::uint64_t));
     if (const auto* list = value.as<Value::List>()) return check_children(*list, depth);
     if (const auto* object = value.as<Value::Object>()) {
       if (object->names.size() != object->values.size() || !has_sorted_keys(*object)) {
@@ -175,7 +185,7 @@ std::int64_t read_signed(base::ByteReader& reader) {
   return static_cast<std::int64_t>(bits >> 1) ^ -static_cast<std::int64_t>(bits & 1);
 }
 
-void put_document(base::ByteWriter& writer, const Value& value);
+void put_document(base::ByteWriter& writer, const Value& value, Packing packing);
 
 std::size_t varint_size(std::uint64_t number) {
   return (static_cast<std::size_t>(std::bit_width(number | 1U)) + 6) / 7;
@@ -188,53 +198,60 @@ std::size_t signed_size(std::int64_t number) {
 
 std::size_t with_length(std::size_t size) { return varint_size(size) + size; }
 
-/// The size of what put_document() writes. Nothing for a value that contains a list, or an object
-/// within an object, whose elements would then be visited once more at each level.
-std::optional<std::size_t> flat_size(const Value& value, bool is_member = false) {
+/// The size of what put_document() writes. Nothing for a value that contains a list that is not
+/// packed, or an object within an object, whose elements would be visited again at each level.
+std::optional<std::size_t> flat_size(const Value& value, Packing packing, bool is_member = false) {
   if (const auto* text = value.as<std::string>()) return 1 + text->size();
   if (const auto* integer = value.as<std::int64_t>()) return signed_size(*integer);
   if (value.is<double>()) return 1 + sizeof(double);
   if (value.is_null() || value.is<bool>()) return 1;
   if (const auto* date = value.as<Date>()) return signed_size(date->days);
   if (const auto* time = value.as<DateTime>()) return signed_size(time->ms);
+  if (const auto floats = floats_of(value)) {
+    return 1 + (packing == Packing::kPlain ? floats->size() * kFloatElementBytes
+                                           : floats->bytes().size());
+  }
   const auto* const object = value.as<Value::Object>();
   if (object == nullptr || is_member) return std::nullopt;
   std::size_t size = 1;
   for (std::size_t i = 0; i < object->names.size(); ++i) {
-    const std::optional<std::size_t> member = flat_size(object->values[i], true);
+    const std::optional<std::size_t> member = flat_size(object->values[i], packing, true);
     if (!member) return std::nullopt;
     size += with_length(object->names[i].size()) + with_length(*member);
   }
   return size;
 }
 
+std::string encoding_of(const Value& value, Packing packing) {
+  base::ByteWriter writer;
+  if (const std::optional<std::size_t> size = flat_size(value, packing)) writer.reserve(*size);
+  put_document(writer, value, packing);
+  return std::move(writer).take();
+}
+
 /// Writes the length of the encoding, then the encoding.
-void put_child(base::ByteWriter& writer, const Value& value) {
-  const std::optional<std::size_t> size = flat_size(value);
-  if (!size) return writer.bytes(encode_document(value));
+void put_child(base::ByteWriter& writer, const Value& value, Packing packing) {
+  const std::optional<std::size_t> size = flat_size(value, packing);
+  if (!size) return writer.bytes(encoding_of(value, packing));
   writer.varint(*size);
-  put_document(writer, value);
+  put_document(writer, value, packing);
 }
 
-void put_elements(base::ByteWriter& writer, const Value::List& list) {
-  std::array<char, 64 * kFloatElementBytes> floats;
-  std::size_t size = 0;
-  for (const Value& element : list) {
-    const auto* const real = element.as<double>();
-    const bool is_plain = real != nullptr && !std::isnan(*real);
-    if (!is_plain || size == floats.size()) writer.raw({floats.data(), std::exchange(size, 0)});
-    if (is_plain) {
-      size += kFloatElementHead.copy(&floats[size], kFloatElementHead.size());
-      std::memcpy(&floats[size], real, sizeof *real);
-      size += sizeof *real;
-    } else {
-      put_child(writer, element);
-    }
-  }
-  writer.raw({floats.data(), size});
+void put_floats(base::ByteWriter& writer, const FloatSpan& floats, Packing packing) {
+  put_marker(writer, packing == Packing::kPlain ? Marker::kList : marker_of(floats.layout()));
+  if (packing != Packing::kPlain) return writer.raw(floats.bytes());
+  std::string bytes = std::move(writer).take();
+  const std::size_t begin = bytes.size();
+  bytes.resize(begin + (floats.size() * kFloatElementBytes));
+  floats.for_each([out = &bytes[begin]](std::size_t at, double number) {
+    char* const element = out + (at * kFloatElementBytes);
+    std::memcpy(element, kFloatElementHead.data(), kFloatElementHead.size());
+    std::memcpy(element + kFloatElementHead.size(), &number, sizeof number);
+  });
+  writer = base::ByteWriter(std::move(bytes));
 }
 
-void put_document(base::ByteWriter& writer, const Value& value) {
+void put_document(base::ByteWriter& writer, const Value& value, Packing packing) {
   if (const auto* text = value.as<std::string>()) {
     const auto temporal =
         static_cast<std::uint8_t>(kTemporalMarkerBase + static_cast<int>(value.tag()));
@@ -251,11 +268,13 @@ void put_document(base::ByteWriter& writer, const Value& value) {
     put_marker(writer, Marker::kObject);
     for (std::size_t i = 0; i < object->names.size(); ++i) {
       writer.bytes(object->names[i]);
-      put_child(writer, object->values[i]);
+      put_child(writer, object->values[i], packing);
     }
+  } else if (const auto floats = floats_of(value)) {
+    put_floats(writer, *floats, packing);
   } else if (const auto* list = value.as<Value::List>()) {
     put_marker(writer, Marker::kList);
-    put_elements(writer, *list);
+    for (const Value& element : *list) put_child(writer, element, packing);
   } else if (const auto* large = value.as<std::uint64_t>()) {
     put_marker(writer, Marker::kUnsigned);
     writer.u64(*large);
@@ -272,29 +291,28 @@ void put_document(base::ByteWriter& writer, const Value& value) {
   }
 }
 
-std::optional<Value> decode_at(const DocumentView& view, std::size_t depth);
+std::optional<Value> decode_at(const DocumentView& view, Packing packing, std::size_t depth);
 
-std::optional<Value> decode_children(const DocumentView& view, std::size_t depth) {
+std::optional<Value> decode_children(const DocumentView& view, Packing packing, std::size_t depth) {
   if (depth == kDocumentDepthMax) return std::nullopt;
+  if (const auto floats = floats_in(view); floats && floats->is_finite()) {
+    if (view.packing) return packed_list(*floats);
+    return packing == Packing::kPacked ? float_list(*floats) : Value(floats->elements());
+  }
+  if (view.packing) return std::nullopt;
   const bool is_object = view.kind == DocumentView::Kind::kObject;
   Value::Object out;
-  std::string_view rest = view.bytes;
-  if (!is_object) {
-    out.values.reserve((rest.size() - take_floats(rest, [](double) {}).size()) /
-                       kFloatElementBytes);
-    rest = take_floats(rest, [&out](double number) { out.values.emplace_back(number); });
-  }
   if (is_object) {
     std::size_t count = 0;
-    for (base::ByteReader in(rest); in.remaining() > 0; in.bytes(), in.bytes()) ++count;
+    for (base::ByteReader in(view.bytes); in.remaining() > 0; in.bytes(), in.bytes()) ++count;
     out.names.reserve(count);
     out.values.reserve(count);
   }
-  base::ByteReader reader(rest);
+  base::ByteReader reader(view.bytes);
   while (reader.remaining() > 0) {
     if (is_object && !is_valid_text(out.names.emplace_back(reader.bytes()))) return std::nullopt;
     // A failed read gives no bytes, which encode no document.
-    std::optional<Value> child = decode_at(view_document(reader.bytes()), depth + 1);
+    std::optional<Value> child = decode_at(view_document(reader.bytes()), packing, depth + 1);
     if (!child) return std::nullopt;
     out.values.push_back(*std::move(child));
   }
@@ -302,7 +320,7 @@ std::optional<Value> decode_children(const DocumentView& view, std::size_t depth
   return is_object ? Value(std::move(out)) : Value(std::move(out.values));
 }
 
-std::optional<Value> decode_at(const DocumentView& view, std::size_t depth) {
+std::optional<Value> decode_at(const DocumentView& view, Packing packing, std::size_t depth) {
   using enum DocumentView::Kind;
   switch (view.kind) {
     case kNull: return Value();
@@ -318,13 +336,38 @@ std::optional<Value> decode_at(const DocumentView& view, std::size_t depth) {
     case kDate: return Value(Date{static_cast<std::int32_t>(view.integer)});
     case kDateTime: return Value(DateTime{view.integer});
     case kList:
-    case kObject: return decode_children(view, depth);
+    case kObject: return decode_children(view, packing, depth);
     case kCorrupt: break;
   }
   return std::nullopt;
 }
 
 Error corrupt_document() { return Error(ErrorCode::corrupt, "a stored Json value is malformed"); }
+
+Result<Value> decoded(const DocumentView& view, Packing packing) {
+  std::optional<Value> value = decode_at(view, packing, 0);
+  if (!value) return corrupt_document();
+  return *std::move(value);
+}
+
+bool has_packed_list(std::string_view bytes, std::size_t depth = 0) {
+  if (bytes.size() <= kPackedFloatsMin * sizeof(float) || depth > kDocumentDepthMax) return false;
+  const DocumentView view = view_document(bytes);
+  const bool is_object = view.kind == DocumentView::Kind::kObject;
+  if (view.packing || (!is_object && view.kind != DocumentView::Kind::kList))
+    return view.packing.has_value();
+  for (base::ByteReader in(view.bytes); in.remaining() > 0 && !in.failed();) {
+    if (is_object) in.bytes();
+    if (has_packed_list(in.bytes(), depth + 1)) return true;
+  }
+  return false;
+}
+
+DocumentView view_packed(std::string_view bytes, FloatSpan::Layout packing) {
+  const auto width = static_cast<std::size_t>(packing);
+  if (bytes.size() % width != 0 || bytes.size() < kPackedFloatsMin * width) return {};
+  return {.kind = DocumentView::Kind::kList, .packing = packing, .bytes = bytes};
+}
 
 }  // namespace
 
@@ -351,21 +394,49 @@ void sort_members(Value::Object& object) {
 
 Status check_document(const Value& value) { return DocumentCheck().check(value, 0); }
 
-std::string encode_document(const Value& value) {
-  base::ByteWriter writer;
-  if (const std::optional<std::size_t> size = flat_size(value)) writer.reserve(*size);
-  put_document(writer, value);
-  return std::move(writer).take();
+std::string encode_document(const Value& value) { return encoding_of(value, Packing::kPlain); }
+
+std::string encode_stored_document(const Value& value) {
+  return encoding_of(value, Packing::kKept);
 }
 
-void append_sized_document(base::ByteWriter& out, const Value& value) { put_child(out, value); }
+void append_sized_document(base::ByteWriter& out, const Value& value) {
+  put_child(out, value, Packing::kKept);
+}
 
 Result<Value> decode_document(std::string_view bytes) { return decode_view(view_document(bytes)); }
 
-Result<Value> decode_view(const DocumentView& view) {
-  std::optional<Value> value = decode_at(view, 0);
-  if (!value) return corrupt_document();
-  return *std::move(value);
+Result<Value> decode_stored_document(std::string_view bytes) {
+  return decoded(view_document(bytes), Packing::kKept);
+}
+
+Result<Value> decode_view(const DocumentView& view) { return decoded(view, Packing::kPacked); }
+
+// Damaged bytes stay as they are, so they equal no intact document.
+std::string_view plain_encoding(std::string_view bytes, std::string& scratch) {
+  if (!has_packed_list(bytes)) return bytes;
+  const Result<Value> value = decode_document(bytes);
+  return value ? std::string_view(scratch = encode_document(*value)) : bytes;
+}
+
+bool same_document(std::string_view left, std::string_view right) {
+  if (left == right) return true;
+  if (!has_packed_list(left) && !has_packed_list(right)) return false;
+  const Result<Value> one = decode_document(left);
+  const Result<Value> other = decode_document(right);
+  return one && other && same_value(*one, *other);
+}
+
+std::optional<FloatSpan> floats_in(const DocumentView& view) {
+  if (view.packing) return FloatSpan(view.bytes, *view.packing);
+  if (view.kind != DocumentView::Kind::kList || view.bytes.empty() ||
+      view.bytes.size() % kFloatElementBytes != 0)
+    return std::nullopt;
+  for (std::size_t at = 0; at < view.bytes.size(); at += kFloatElementBytes) {
+    if (std::memcmp(&view.bytes[at], kFloatElementHead.data(), kFloatElementHead.size()) != 0)
+      return std::nullopt;
+  }
+  return FloatSpan(view.bytes, FloatSpan::Layout::kElements);
 }
 
 void begin_object(base::ByteWriter& out) { put_marker(out, Marker::kObject); }
@@ -396,7 +467,8 @@ void append_member(base::ByteWriter& out, std::string_view name, const DocumentV
     case kFloat: return put_word(Marker::kFloat, std::bit_cast<std::uint64_t>(value.real));
     case kString: return put_bytes(Marker::kString, value.bytes);
     case kBlob: return put_bytes(Marker::kBlob, value.bytes);
-    case kList: return put_bytes(Marker::kList, value.bytes);
+    case kList:
+      return put_bytes(value.packing ? marker_of(*value.packing) : Marker::kList, value.bytes);
     case kObject: return put_bytes(Marker::kObject, value.bytes);
     case kTemporal:
       return put_bytes(static_cast<Marker>(kTemporalMarkerBase + static_cast<int>(value.tag)),
@@ -429,6 +501,8 @@ DocumentView view_document(std::string_view bytes) {
     case Marker::kBlob: return {.kind = kBlob, .bytes = bytes};
     case Marker::kList: return {.kind = kList, .bytes = bytes};
     case Marker::kObject: return {.kind = kObject, .bytes = bytes};
+    case Marker::kSingles: return view_packed(bytes, FloatSpan::Layout::kSingles);
+    case Marker::kDoubles: return view_packed(bytes, FloatSpan::Layout::kDoubles);
     case Marker::kNull: view = {.kind = kNull}; break;
     case Marker::kFalse: view = {.kind = kBool, .integer = 0}; break;
     case Marker::kTrue: view = {.kind = kBool, .integer = 1}; break;

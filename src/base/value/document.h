@@ -3,20 +3,24 @@
 //
 // A *canonical* document is a tree of null, bool, I64, U64 (only above the range of I64), F64,
 // String, Blob, Date, DateTime, temporal strings (Value::Tag 1 to 6), points, lists, and objects
-// whose keys are sorted by bytes and distinct. It has exactly one encoding
-// (docs/formats/documents.md). The bytes of a member or element are themselves an encoded document.
+// whose keys are sorted by bytes and distinct. It has exactly one *plain* encoding
+// (docs/formats/documents.md). Its *stored* encoding differs only in the packed lists of floats
+// (float_list.h). The bytes of a member or element are themselves an encoded document.
 // Layer: value.
 // Threads: pure functions.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "base/util/coding.h"
+#include "base/value/float_list.h"
 #include "braid/result.h"
 #include "braid/value.h"
 
@@ -34,12 +38,20 @@ void sort_members(Value::Object& object);
 /// deep or larger than kValueBytesMax, counting 8 bytes for each value besides its text.
 Status check_document(const Value& value);
 
-/// Requires: `value` is canonical.
+/// The plain encoding, which hashes and keys use. Requires: `value` is canonical.
 std::string encode_document(const Value& value);
-/// Appends the size of the encoding as a varint, and the encoding.
+/// The encoding in which each packed list stays packed.
+std::string encode_stored_document(const Value& value);
+/// Appends the size of that encoding as a varint, and the encoding.
 void append_sized_document(base::ByteWriter& out, const Value& value);
-/// `corrupt` unless `bytes` is exactly the encoding of a document.
+/// `corrupt` unless `bytes` is exactly an encoding of a document. It packs the lists that it can.
 Result<Value> decode_document(std::string_view bytes);
+/// The same, but it packs no plain list, so that encode_stored_document() returns these bytes.
+Result<Value> decode_stored_document(std::string_view bytes);
+/// The plain encoding of an encoded document. It is `bytes`, or points into `scratch`.
+std::string_view plain_encoding(std::string_view bytes, std::string& scratch);
+/// Whether two encodings stand for the same document.
+bool same_document(std::string_view left, std::string_view right);
 
 /// The top level of an encoded document. It points into the encoded bytes.
 struct DocumentView {
@@ -54,12 +66,14 @@ struct DocumentView {
     kDate,      ///< `integer` days
     kDateTime,  ///< `integer` milliseconds
     kTemporal,  ///< also a point: `tag`, and the canonical text in `bytes`
-    kList,      ///< use for_each_element() or decode_document()
+    kList,      ///< use floats_in(), for_each_element() or decode_document()
     kObject,    ///< use find_member(), for_each_member() or decode_document()
     kCorrupt,
   };
   Kind kind = Kind::kCorrupt;
   Value::Tag tag = Value::Tag::kNone;
+  /// It is set if `bytes` are the numbers of a packed list.
+  std::optional<FloatSpan::Layout> packing = {};
   std::int64_t integer = 0;
   double real = 0;
   std::string_view bytes = {};
@@ -67,6 +81,12 @@ struct DocumentView {
 using NamedView = std::pair<std::string_view, DocumentView>;
 /// Takes constant time and does not allocate. Text and nested values are not validated.
 DocumentView view_document(std::string_view bytes);
+
+/// The size and the marker that precede each float of a plain list.
+inline constexpr std::string_view kFloatElementHead = "\x09\x05";
+/// The numbers of a list that has only floats, and at least one. Nothing for any other value. It
+/// takes constant time for a packed list, whose numbers it does not validate.
+std::optional<FloatSpan> floats_in(const DocumentView& view);
 
 /// The encoding that the view was made of. Requires: view_document() of a list or an object.
 inline std::string_view container_bytes(const DocumentView& view) {
@@ -100,10 +120,19 @@ Status for_each_member(std::string_view object, const Visit& visit) {
   return reader.finish("document");
 }
 
-/// Calls `visit(encoded_value)` in order. `corrupt` unless `list` encodes a list.
+/// Calls `visit(encoded_value)` in order. The encoding of a float may last only for that call.
+/// `corrupt` unless `list` encodes a list.
 template <class Visit>
 Status for_each_element(std::string_view list, const Visit& visit) {
   const DocumentView view = view_document(list);
+  if (view.packing) {
+    FloatSpan(view.bytes, *view.packing).for_each([&](std::size_t /*position*/, double number) {
+      std::array<char, 1 + sizeof number> encoded{kFloatElementHead.back()};
+      std::memcpy(&encoded[1], &number, sizeof number);
+      visit(std::string_view(encoded.data(), encoded.size()));
+    });
+    return Unit{};
+  }
   base::ByteReader reader(view.bytes);
   if (view.kind != DocumentView::Kind::kList) reader.fail();
   while (reader.remaining() > 0) {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/util/ascii.h"
+#include "base/value/float_list.h"
 #include "base/value/json_text.h"
 #include "braid/result.h"
 #include "braid/value.h"
@@ -25,6 +26,7 @@ struct ValueTree {
   using Item = Value;
   using Members = Value::Object;
   static Value make(auto content) { return Value(std::move(content)); }
+  static Value make(Value::List elements) { return list_value(std::move(elements)); }
   static Value& add(Members& members, std::string name) {
     members.names.push_back(std::move(name));
     return members.values.emplace_back();

@@ -120,6 +120,10 @@ std::optional<Value> stored_as(const Value& value, const PropertyType& type) {
     return *std::move(document);
   }
   if (value.is_null() || !is_numeric(type.kind)) return value;
+  if (const auto floats = floats_of(value); floats && type.shape == Shape::vector) {
+    Value::Vector singles = floats->singles();
+    if (FloatSpan(std::span<const float>(singles)).is_finite()) return Value(std::move(singles));
+  }
   const auto* list = value.as<Value::List>();
   if (type.shape == Shape::vector) return list == nullptr ? value : stored_vector(*list);
   if (type.shape != Shape::list || list == nullptr) return stored_number(value, type.kind);

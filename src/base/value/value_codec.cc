@@ -183,7 +183,7 @@ Value decode_scalar(base::ByteReader& reader, ScalarKind kind) {
     case ScalarKind::date: return Date{decode_i32(reader)};
     case ScalarKind::date_time: return DateTime{unzigzag(reader.varint())};
     case ScalarKind::json: {
-      Result<Value> document = decode_document(reader.bytes());
+      Result<Value> document = decode_stored_document(reader.bytes());
       if (document && !document->is_null()) return *std::move(document);
       break;
     }
@@ -213,6 +213,12 @@ Value decode_vector(base::ByteReader& reader, std::uint32_t size) {
   if (size > reader.remaining() / sizeof(float)) {
     reader.fail();
     return {};
+  }
+  const FloatSpan numbers(base::ByteReader(reader).raw(size * sizeof(float)),
+                          FloatSpan::Layout::kSingles);
+  if (numbers.is_finite()) {
+    reader.raw(numbers.bytes().size());
+    return numbers.singles();
   }
   Value::Vector vector(size);
   for (float& element : vector) element = decode_f32(reader);
@@ -282,7 +288,10 @@ Status check_value(const PropertyType& type, const Value& value) {
 }
 
 bool same_value(const Value& left, const Value& right) {
-  if (left.variant().index() != right.variant().index() || left.tag() != right.tag()) return false;
+  if (left.is<Value::List>() != right.is<Value::List>() || left.tag() != right.tag()) return false;
+  if (const auto floats = floats_of(left), others = floats_of(right); floats && others)
+    return same_floats(*floats, *others);
+  if (left.variant().index() != right.variant().index()) return false;
   const auto same_all = [](const auto& a, const auto& b, auto same) {
     return std::equal(a.begin(), a.end(), b.begin(), b.end(), same);
   };
@@ -319,6 +328,8 @@ void encode_value(base::ByteWriter& writer, const PropertyType& type, const Valu
     case Shape::vector: {
       const auto& vector = get<Value::Vector>(value);
       BRAID_ASSERT(vector.size() == type.vector_size);
+      if (const FloatSpan numbers{std::span(vector)}; numbers.is_finite())
+        return writer.raw(numbers.bytes());
       for (const float element : vector) writer.u32(stored_bits(element));
       return;
     }

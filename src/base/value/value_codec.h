@@ -14,7 +14,8 @@
 //   row           ceil(n / 8) bytes of presence, lowest bit first, then the present values
 //
 // Invariants
-//   V1  Of a type, two values have the same encoding exactly if same_value() holds.
+//   V1  Of a type, two values have the same encoding exactly if same_value() holds, except
+//       that a list of floats in a Json value may be packed or plain.
 //   V2  decode(encode(v)) is the same value, and what decodes encodes to the same bytes.
 // Layer: columnar.
 // Threads: pure functions.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/value/document_text.h"
+#include "base/value/float_list.h"
 #include "base/value/value_text.h"
 
 namespace braid::capi {
@@ -26,6 +27,7 @@ engine::ColumnTypeChoice choose_type(const Table& table, std::size_t column) {
 }
 
 bool has_zoned_time(const Value& value) {
+  if (columnar::floats_of(value)) return false;
   const auto* const object = value.as<Value::Object>();
   const Value::List* const items = object != nullptr ? &object->values : value.as<Value::List>();
   if (items == nullptr) return value.tag() == Value::Tag::kTime;

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "base/value/float_list.h"
 #include "engine/api/typed_json.h"
 #include "query/datum/convert.h"
 
@@ -65,10 +66,7 @@ Value widened_member(const Value& value) {
   if (const auto* const number = value.as<float>())
     return datum::widen(*number, datum::F32As::decimal);
   const auto* const vector = value.as<Value::Vector>();
-  if (vector == nullptr) return value;
-  Value::List numbers;
-  std::ranges::transform(*vector, std::back_inserter(numbers), widened_member);
-  return numbers;
+  return vector == nullptr ? value : columnar::float_list(columnar::FloatSpan(std::span(*vector)));
 }
 
 void spread_part(const Table::Part& part, const std::map<std::string, std::size_t>& columns,

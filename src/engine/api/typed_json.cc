@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/value/document_text.h"
+#include "base/value/float_list.h"
 #include "base/value/value_text.h"
 #include "engine/api/response.h"
 #include "formats/json/json.h"
@@ -24,7 +25,7 @@ void append_typed(std::string& out, const Value& value) {
   if (const auto* list = value.as<Value::List>()) {
     columnar::append_json_array(out, *list, append_typed);
   } else if (const auto* vector = value.as<Value::Vector>()) {
-    columnar::append_json_array(out, *vector, append_typed);
+    append_typed(out, columnar::FloatSpan(std::span(*vector)).elements());
   } else if (const auto* single = value.as<float>()) {
     columnar::append_extended_json(out, datum::widen(*single, datum::F32As::decimal));
   } else if (const auto* object = value.as<Value::Object>()) {
@@ -100,6 +101,7 @@ shape::Field extended_json_field() {
 }
 
 Value map_scalars(const Value& document, const std::function<Value(const Value&)>& change) {
+  if (columnar::floats_of(document)) return document;
   const auto* const object = document.as<Value::Object>();
   const Value::List* const items = object != nullptr ? &object->values : document.as<Value::List>();
   if (items == nullptr) return change(document);
@@ -118,10 +120,7 @@ std::string extended_json(const Value& document) {
                                    const auto* const vector = value.as<Value::Vector>();
                                    if (vector == nullptr)
                                      return value.is<float>() ? widen(*value.as<float>()) : value;
-                                   Value::List numbers;
-                                   for (const float single : *vector)
-                                     numbers.push_back(widen(single));
-                                   return numbers;
+                                   return columnar::FloatSpan(std::span(*vector)).elements();
                                  }));
   return out;
 }

@@ -17,7 +17,8 @@ shape::Field typed_values_field();
 /// The same field for a route with Route::has_extended_json.
 shape::Field extended_json_field();
 
-/// Replaces everything in a document that is neither a list nor an object.
+/// Replaces everything in a document that is neither a list nor an object, except the numbers of
+/// a packed list of floats.
 Value map_scalars(const Value& document, const std::function<Value(const Value&)>& change);
 /// The JSON that columnar::from_extended_json() reads.
 std::string extended_json(const Value& document);

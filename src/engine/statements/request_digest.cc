@@ -2,8 +2,10 @@
 #include "engine/statements/request_digest.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "base/util/coding.h"
+#include "base/value/float_list.h"
 #include "base/value/value_text.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/parameter_notation.h"
@@ -22,6 +24,33 @@ void put_types(base::ByteWriter& writer, const Value& value) {
   if (const auto* const parts = object != nullptr ? &object->values : value.as<Value::List>()) {
     for (const Value& part : *parts) put_types(writer, part);
   }
+}
+
+/// Replaces each list of floats that can be packed by the digest of its numbers, so that they are
+/// not printed. Nothing if the value has no such list.
+std::optional<Value> with_digested_floats(const Value& value) {
+  if (const auto floats = columnar::floats_of(value))
+    return Value::tagged(Value::Tag::kPath, base::hex_of(base::sha256(floats->bytes())));
+  if (const auto* const vector = value.as<Value::Vector>())
+    return with_digested_floats(columnar::float_list(columnar::FloatSpan(std::span(*vector))));
+  const auto* const object = value.as<Value::Object>();
+  const auto* const parts = object != nullptr ? &object->values : value.as<Value::List>();
+  if (parts == nullptr) return std::nullopt;
+  if (object == nullptr && parts->size() >= columnar::kPackedFloatsMin &&
+      parts->front().is<double>()) {
+    if (const Value packed = columnar::list_value(*parts); columnar::floats_of(packed))
+      return with_digested_floats(packed);
+  }
+  Value::List changed;
+  for (std::size_t i = 0; i < parts->size(); ++i) {
+    std::optional<Value> part = with_digested_floats((*parts)[i]);
+    if (!part) continue;
+    if (changed.empty()) changed = *parts;
+    changed[i] = *std::move(part);
+  }
+  if (changed.empty()) return std::nullopt;
+  if (object == nullptr) return Value(std::move(changed));
+  return Value::tagged(value.tag(), Value::Object{object->names, std::move(changed)});
 }
 
 /// Trims the statement inside the query that Script puts around bare .gq.
@@ -49,8 +78,11 @@ base::Digest statement_digest(const QueryText& query, const Parameters& paramete
   writer.bytes(query.name);
   writer.u8(static_cast<std::uint8_t>(query.place));
   writer.varint(parameters.size() - parameters.count(kNotationParameter));
-  for (const auto& [name, value] : parameters) {
+  for (const auto& [name, given] : parameters) {
     if (name == kNotationParameter) continue;  // a retry may use another interface
+    const std::optional<Value> digested =
+        query.language == Language::kGq ? std::nullopt : with_digested_floats(given);
+    const Value& value = digested ? *digested : given;
     std::string json;
     columnar::append_json(json, value);
     writer.bytes(name);

@@ -9,6 +9,7 @@
 #include "base/columns/arrow/property_column.h"
 #include "base/value/convert.h"
 #include "base/value/document_text.h"
+#include "base/value/float_list.h"
 #include "base/value/value_text.h"
 #include "braid/query_warnings.h"
 #include "engine/core/access/permit.h"
@@ -81,6 +82,15 @@ Status append_column_list(columnar::arrow::ArrayBuilder& builder, ScalarKind kin
                           const List& list) {
   auto& lists = static_cast<columnar::arrow::ListBuilder&>(builder);
   for (const auto& element : list) BRAID_TRY(append_column_scalar(lists.element(), kind, element));
+  return lists.close();
+}
+
+template <class Number>
+Status append_floats(columnar::arrow::ArrayBuilder& builder, const columnar::FloatSpan& floats) {
+  auto& lists = static_cast<columnar::arrow::ListBuilder&>(builder);
+  auto& numbers = static_cast<columnar::arrow::FixedBuilder<Number>&>(lists.element());
+  floats.for_each(
+      [&numbers](std::size_t /*at*/, double each) { numbers.append(static_cast<Number>(each)); });
   return lists.close();
 }
 
@@ -163,19 +173,21 @@ void ColumnTypeChoice::add_scalar(const Value& value) {
 }
 
 void ColumnTypeChoice::add(const Value& cell) {
-  const auto* const list = cell.as<Value::List>();
   const auto* const vector = cell.as<Value::Vector>();
-  if (list == nullptr && vector == nullptr) {
+  const auto floats =
+      vector != nullptr ? columnar::FloatSpan(std::span(*vector)) : columnar::floats_of(cell);
+  const auto* const list = floats ? nullptr : cell.as<Value::List>();
+  if (list == nullptr && !floats) {
     if (cell.is_null()) return;
     has_scalars_ = true;
     add_scalar(cell);
     return;
   }
   has_lists_ = true;
-  if (!static_ || static_->vector_size != (list != nullptr ? list->size() : vector->size()))
+  if (!static_ || static_->vector_size != (list != nullptr ? list->size() : floats->size()))
     are_lists_vectors_ = false;
   if (list == nullptr) {
-    kinds_ |= kind_bits(ScalarKind::f32);
+    kinds_ |= kind_bits(vector != nullptr ? ScalarKind::f32 : ScalarKind::f64);
     return;
   }
   for (const Value& element : *list) add_scalar(element);
@@ -235,7 +247,8 @@ std::vector<PropertyType> choose_column_types(const TypedResult& rows) {
 }
 
 Value as_column_type(const PropertyType& type, const Value& value) {
-  if (type.kind == ScalarKind::json) return value;
+  if (type.kind == ScalarKind::json || (type.kind == ScalarKind::f64 && columnar::floats_of(value)))
+    return value;
   const auto* const list = value.as<Value::List>();
   if (list == nullptr) return as_column_kind(type.kind, value);
   Value::List elements;
@@ -255,6 +268,12 @@ Status append_cell(columnar::arrow::ArrayBuilder& builder, const PropertyType& t
                    const Value& value) {
   if (value.is_null()) return columnar::arrow::append_value(builder, type, value);
   if (!is_sequence_column(type)) return append_column_scalar(builder, type.kind, value);
+  if (const auto floats = columnar::floats_of(value)) {
+    if (type.shape == Shape::vector)
+      return columnar::arrow::append_value(builder, type, floats->singles());
+    if (type.kind == ScalarKind::f32) return append_floats<float>(builder, *floats);
+    if (type.kind == ScalarKind::f64) return append_floats<double>(builder, *floats);
+  }
   const auto* const list = value.as<Value::List>();
   if (type.shape == Shape::list) {
     return list != nullptr ? append_column_list(builder, type.kind, *list)

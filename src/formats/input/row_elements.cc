@@ -2,6 +2,7 @@
 #include "formats/input/row_elements.h"
 
 #include "base/util/references.h"
+#include "base/value/float_list.h"
 
 namespace braid::load {
 
@@ -26,6 +27,7 @@ Error too_many_elements(std::uint64_t limit) {
 }
 
 std::size_t count_elements(const Value& value) {
+  if (const auto floats = columnar::floats_of(value)) return floats->size();
   const auto* const object = value.as<Value::Object>();
   const auto* const list = object != nullptr ? &object->values : value.as<Value::List>();
   if (list == nullptr) return 0;

@@ -1,3 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(datum DEPS util regex env temporal value budget LIBS PkgConfig::re2 PkgConfig::utf8proc
+braid_layer(datum DEPS util regex env temporal value budget schema search
+  LIBS PkgConfig::re2 PkgConfig::utf8proc
   PkgConfig::icu fmt::fmt)

@@ -83,11 +83,11 @@ Result<Datum> import_value(const Value& value, F32As how, std::uint32_t depth) {
   if (const auto* held = value.as<Date>()) return Datum::packed(Type::date, held->days);
   if (const auto* held = value.as<DateTime>()) return Datum::packed(Type::date_time, held->ms);
   if (const auto* held = value.as<Value::Object>()) return import_object(*held, how, depth);
+  if (const auto* vector = value.as<Value::Vector>())
+    return import_value(columnar::float_list(columnar::FloatSpan(std::span(*vector))), how, depth);
+  if (columnar::floats_of(value) && depth < kDatumDepthMax) return Datum::floats(value);
   Datum::List elements;
-  if (const auto* vector = value.as<Value::Vector>()) {
-    elements.reserve(vector->size());
-    for (const float number : *vector) elements.push_back(Datum::real(widen(number, how)));
-  } else if (const auto* list = value.as<Value::List>()) {
+  if (const auto* list = value.as<Value::List>()) {
     elements.reserve(list->size());
     for (const Value& element : *list) {
       BRAID_ASSIGN(elements.emplace_back(), import_value(element, how, depth + 1));
@@ -112,7 +112,7 @@ Result<Value> export_elements(std::span<const Datum> elements, std::size_t first
     BRAID_ASSIGN(Value element, to_value(elements[i], read_element));
     list.push_back(std::move(element));
   }
-  return Value(std::move(list));
+  return columnar::list_value(std::move(list));
 }
 
 }  // namespace
@@ -137,7 +137,9 @@ Result<Value> to_value(const Datum& value, const ElementReader& read_element) {
     case Type::real: return Value(value.as_real());
     case Type::string: return Value(std::string(value.text()));
     case Type::bytes: return Value(Blob{std::string(value.text())});
-    case Type::list: return export_elements(value.elements(), 0, 1, read_element);
+    case Type::list:
+      if (const auto floats = value.as_floats()) return columnar::float_list(*floats);
+      return export_elements(value.elements(), 0, 1, read_element);
     case Type::node:
     case Type::edge: return read_element(value);
     case Type::map: {

@@ -10,6 +10,29 @@
 #include "query/datum/text.h"
 
 namespace braid::datum {
+namespace {
+
+Datum::List float_datums(const columnar::FloatSpan& numbers) {
+  Datum::List out;
+  out.reserve(numbers.size());
+  numbers.for_each([&out](std::size_t /*at*/, double each) { out.push_back(Datum::real(each)); });
+  return out;
+}
+
+struct FloatsBox final : Box {
+  FloatsBox(const columnar::FloatSpan& all, Value keeper) : numbers(all), owner(std::move(keeper)) {
+    own_bytes = total_bytes = BoxOf<Datum::List>::kBytes + (numbers.size() * sizeof(Datum));
+    depth = 1;
+  }
+  ~FloatsBox() override { std::default_delete<const Datum::List>()(elements.load()); }
+
+  const columnar::FloatSpan numbers;
+  const Value owner;
+  /// It is owned, and null until a thread has asked for it.
+  std::atomic<const Datum::List*> elements{nullptr};
+};
+
+}  // namespace
 
 std::string_view name_of(Type type) {
   static constexpr std::array<std::string_view, 19> kNames = {
@@ -56,6 +79,34 @@ Datum Datum::list(List elements) {
   Datum out = list(stored, std::move(box));
   for (const Datum& element : out.elements()) out.count_element(element);
   return out;
+}
+
+Datum Datum::float_list(const columnar::FloatSpan& numbers, Value owner) {
+  if (numbers.size() < columnar::kPackedFloatsMin) return list(float_datums(numbers));
+  Datum out(packed(Type::list, 0),
+            std::make_unique<FloatsBox>(numbers, std::move(owner)).release());
+  out.size_ = static_cast<std::uint32_t>(numbers.size());
+  return out;
+}
+
+Datum Datum::floats(const columnar::FloatSpan& numbers) { return float_list(numbers, {}); }
+
+Datum Datum::floats(Value packed) {
+  const columnar::FloatSpan numbers(packed.packed()->bytes, packed.packed()->layout);
+  return float_list(numbers, std::move(packed));
+}
+
+const columnar::FloatSpan& Datum::float_span() const {
+  return static_cast<const FloatsBox&>(*box_).numbers;
+}
+
+const Datum* Datum::float_elements() const {
+  auto& box = static_cast<FloatsBox&>(*box_);
+  const List* known = box.elements.load(std::memory_order_acquire);
+  if (known != nullptr) return known->data();
+  auto made = std::make_unique<const List>(float_datums(box.numbers));
+  if (box.elements.compare_exchange_strong(known, made.get())) known = made.release();
+  return known->data();
 }
 
 Datum Datum::path(List elements) {
@@ -105,7 +156,7 @@ std::uint64_t Datum::adopt(Budget& budget) const {
     return 0;
   box_->budget = &budget;
   std::uint64_t bytes = box_->own_bytes;
-  if (type_ == Type::list) {
+  if (type_ == Type::list && !has_floats()) {
     for (const Datum& element : elements()) bytes += element.adopt(budget);
   } else if (type_ == Type::map) {
     for (const auto& entry : entries()) bytes += entry.second.adopt(budget);

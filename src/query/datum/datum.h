@@ -7,12 +7,14 @@
 #include <bit>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/value/float_list.h"
 #include "braid/result.h"
 
 namespace braid::base {
@@ -132,6 +134,11 @@ class Datum {
   static Datum list(List elements);
   /// `box` keeps the elements alive, and has their total size and depth.
   static Datum list(std::span<const Datum> elements, std::unique_ptr<Box> box);
+  /// A list that reads these numbers in place, and builds its elements() on first use. The numbers
+  /// outlive the statement. It counts as much memory as it takes with its elements.
+  static Datum floats(const columnar::FloatSpan& numbers);
+  /// The same with the numbers of a packed list, which it keeps.
+  static Datum floats(Value packed);
   /// Sorts the entries by key. Of equal keys the last one stays.
   static Datum map(Map entries);
   /// A node, followed by any number of pairs of an edge and a node.
@@ -172,7 +179,18 @@ class Datum {
   }
   std::string_view text() const { return {std::bit_cast<const char*>(bits_), size_}; }
   /// Of a list or path.
-  std::span<const Datum> elements() const { return {std::bit_cast<const Datum*>(bits_), size_}; }
+  std::span<const Datum> elements() const {
+    return {has_floats() ? float_elements() : std::bit_cast<const Datum*>(bits_), size_};
+  }
+  // These three build no elements.
+  std::size_t size() const { return size_; }
+  Datum element(std::size_t position) const {
+    return has_floats() ? real(float_span()[position]) : elements()[position];
+  }
+  /// Nothing unless floats() has made the datum.
+  std::optional<columnar::FloatSpan> as_floats() const {
+    return type_ == Type::list && has_floats() ? std::optional(float_span()) : std::nullopt;
+  }
   const Map& entries() const { return unboxed<Map>(); }
   /// Of a map: the value of a key, or nullptr.
   const Datum* find(std::string_view key) const;
@@ -191,6 +209,10 @@ class Datum {
   Status charge(Budget& budget) const { return box_ ? charge_box(budget) : Status(Unit{}); }
 
  private:
+  bool has_floats() const { return bits_ == 0 && size_ != 0; }
+  const columnar::FloatSpan& float_span() const;
+  const Datum* float_elements() const;
+  static Datum float_list(const columnar::FloatSpan& numbers, Value owner);
   Status charge_box(Budget& budget) const;
   std::uint64_t adopt(Budget& budget) const;
   void count_element(const Datum& element);

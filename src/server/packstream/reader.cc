@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/util/utf8.h"
+#include "base/value/float_list.h"
 #include "query/datum/budget.h"
 #include "server/packstream/structures.h"
 
@@ -146,7 +147,7 @@ class MessageReader {
   Result<Value> read_list(std::size_t size, std::size_t depth) {
     Value::List list;
     BRAID_TRY(read_values(size, depth + 1, list));
-    return Value(std::move(list));
+    return columnar::list_value(std::move(list));
   }
 
   Result<Value> read_map(std::size_t size, std::size_t depth) {

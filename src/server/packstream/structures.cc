@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/temporal/iso.h"
+#include "base/value/float_list.h"
 #include "braid/point.h"
 #include "braid/temporal.h"
 #include "query/datum/convert.h"
@@ -110,14 +111,14 @@ Result<Value> read_vector(const Value::List& fields, const Hold& hold_values) {
     const std::int64_t bits = signed_of(data.substr(at, width));
     if (marker == kFloat32) {
       const auto single = std::bit_cast<float>(static_cast<std::int32_t>(bits));
-      numbers.emplace_back(datum::widen(single, datum::F32As::decimal));
+      numbers.emplace_back(double{single});
     } else if (marker == kFloat64) {
       numbers.emplace_back(std::bit_cast<double>(bits));
     } else {
       numbers.emplace_back(bits);
     }
   }
-  return Value(std::move(numbers));
+  return columnar::list_value(std::move(numbers));
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 
 #include "base/temporal/iso.h"
 #include "base/value/fields.h"
+#include "base/value/float_list.h"
 #include "base/value/integer_id.h"
 #include "braid/point.h"
 #include "query/datum/convert.h"
@@ -43,6 +44,7 @@ class MessageWriter {
   void put_value(const Value& value) {
     switch (value.tag()) {
       case Value::Tag::kNone:
+        if (const auto floats = columnar::floats_of(value)) return put(*floats);
         return std::visit([this](const auto& held) { this->put(held); }, value.variant());
       case Value::Tag::kNode: return put_node(value);
       case Value::Tag::kEdge: return put_edge(value);
@@ -138,9 +140,10 @@ class MessageWriter {
   }
   void put(Date date) { put_structure(Structure::kDate, date.days); }
   void put(DateTime instant) { put_moment(temporal::from_epoch_ms(instant.ms)); }
-  void put(const Value::Vector& vector) {
-    put_size(kTinyList, kList, vector.size());
-    for (const float number : vector) put(number);
+  void put(const Value::Vector& vector) { put(columnar::FloatSpan(std::span(vector))); }
+  void put(const columnar::FloatSpan& floats) {
+    put_size(kTinyList, kList, floats.size());
+    floats.for_each([this](std::size_t /*position*/, double number) { put(number); });
   }
   void put(const Value::Object& map) {
     put_size(kTinyMap, kMap, map.names.size());

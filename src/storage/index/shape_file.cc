@@ -6,7 +6,6 @@
 
 #include "base/util/hash.h"
 #include "base/value/document.h"
-#include "base/value/float_elements.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/fragment_members.h"
 
@@ -28,7 +27,9 @@ Status write_member_shape(std::string_view name, const columnar::DocumentView& v
   out.u32(type_bit(value));
   if (value.kind != kList) return Unit{};
   std::uint32_t elements = 0;
-  if (!columnar::take_floats(value.bytes, [&](double) { elements = type_bit({kFloat}); }).empty()) {
+  if (columnar::floats_in(value)) {
+    elements = type_bit({kFloat});
+  } else {
     BRAID_TRY(columnar::for_each_element(
         columnar::container_bytes(value),
         [&](std::string_view each) { elements |= type_bit(columnar::view_document(each)); }));

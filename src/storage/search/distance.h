@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <span>
 
+#include "base/value/float_list.h"
 #include "storage/schema/search_annotations.h"
 
 namespace braid::search {
@@ -27,5 +28,16 @@ struct Distance {
   float (*kernel)(const float* left, const float* right, const float* prefetched, std::size_t size);
   std::size_t dimensions;
 };
+
+/// The sums of a similarity, computed in F64 from numbers that are rounded to F32.
+struct WideSums {
+  /// With the metric `l2`, it is the square of the distance, and the other two are 0.
+  double product = 0;
+  double left_squares = 0;
+  double right_squares = 0;
+};
+/// Requires: the metric is `cosine` or `l2`, and both sides have the same size.
+WideSums wide_sums(schema::Metric metric, const columnar::FloatSpan& left,
+                   const columnar::FloatSpan& right);
 
 }  // namespace braid::search

@@ -6,7 +6,6 @@
 #include <limits>
 
 #include "base/value/document.h"
-#include "base/value/float_elements.h"
 #include "storage/schema/schemaless.h"
 #include "storage/search/distance.h"
 #include "storage/table/schemaless_row.h"
@@ -92,7 +91,7 @@ bool prepare_vector(Metric metric, std::span<float> vector) {
 void read_texts(const table::RowImage& row, const Field& field, Texts& out) {
   out.clear();
   const Value* const value = field_value(row, field);
-  if (value == nullptr) return;
+  if (value == nullptr || columnar::floats_of(*value)) return;
   const auto* const list = value->as<Value::List>();
   for (const Value& each : list != nullptr ? std::span<const Value>(*list) : std::span(value, 1)) {
     if (each.is<std::string>() && each.tag() == Value::Tag::kNone)
@@ -105,6 +104,8 @@ Floats read_vector(const table::RowImage& row, const Field& field, std::vector<f
   if (value == nullptr) return {};
   if (const auto* vector = value->as<Value::Vector>())
     return field.has_any_length ? accepted_vector(*vector, field, buffer) : Floats(*vector);
+  if (const auto floats = columnar::floats_of(*value))
+    return accepted_vector(buffer = floats->singles(), field, buffer);
   const auto* const list = value->as<Value::List>();
   if (list == nullptr) return {};
   buffer.resize(list->size());
@@ -154,7 +155,7 @@ Status BlockValues::read_texts(std::size_t row, Texts& out) const {
       if (value.kind == DocumentView::Kind::kString) out.push_back(value.bytes);
     };
     add(member);
-    if (member.kind != DocumentView::Kind::kList) return Unit{};
+    if (member.kind != DocumentView::Kind::kList || member.packing) return Unit{};
     return columnar::for_each_element(columnar::container_bytes(member),
                                       [&](auto bytes) { add(columnar::view_document(bytes)); });
   }
@@ -176,10 +177,9 @@ Result<Floats> BlockValues::read_vector(std::size_t row, std::vector<float>& buf
   if (field_->member) {
     BRAID_ASSIGN(const DocumentView member, member_of(row));
     if (member.kind != DocumentView::Kind::kList) return Floats();
+    if (const auto floats = columnar::floats_in(member))
+      return accepted_vector(buffer = floats->singles(), *field_, buffer);
     const auto add = [&buffer](double number) { buffer.push_back(narrowed(number)); };
-    if (columnar::take_floats(member.bytes, add).empty())
-      return accepted_vector(buffer, *field_, buffer);
-    buffer.clear();
     BRAID_TRY(columnar::for_each_element(
         columnar::container_bytes(member),
         [&add](std::string_view bytes) { add(coordinate_of(columnar::view_document(bytes))); }));

@@ -4,6 +4,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/value/document.h"
+#include "base/value/float_list.h"
 #include "storage/search/field_values.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/schemaless_row.h"
@@ -57,6 +58,7 @@ bool lacks_vector(const table::RowImage& row, const Field& vector, const Field& 
     return false;
   const Value* const value = field_value(row, vector);
   if (value == nullptr) return true;
+  if (const auto floats = columnar::floats_of(*value)) return floats->size() != vector.dimensions;
   const auto* const list = value->as<Value::List>();
   return list != nullptr ? list->size() != vector.dimensions : !value->is<Value::Vector>();
 }

@@ -106,8 +106,12 @@ void RowHash::insert(const schema::RecordType& type, bool is_edge, const RowView
     if (cell.is_null) continue;
     const PropertyId property = type.properties[i].id;
     switch (cell.kind) {
-      case CellView::Kind::kText:
-      case CellView::Kind::kDocument: add_cell(i, cells_.hash_text(property, cell.bytes)); break;
+      case CellView::Kind::kText: add_cell(i, cells_.hash_text(property, cell.bytes)); break;
+      case CellView::Kind::kDocument: {
+        std::string scratch;
+        add_cell(i, cells_.hash_text(property, columnar::plain_encoding(cell.bytes, scratch)));
+        break;
+      }
       case CellView::Kind::kInt32:
       case CellView::Kind::kInt64: add_cell(i, cells_.hash_integer(property, cell.integer)); break;
       case CellView::Kind::kValue: add_cell(i, hash_cell(i, cell.value));

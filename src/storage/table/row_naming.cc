@@ -9,6 +9,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/value/document.h"
+#include "base/value/float_list.h"
 #include "base/value/instant.h"
 #include "base/value/integer_id.h"
 #include "base/value/value_codec.h"
@@ -35,6 +36,8 @@ void put_key_real(base::ByteWriter& out, double number) {
 void put_key_value(base::ByteWriter& out, const Value& value) {
   if (const auto instant = columnar::instant_of(value))
     return put_key_integer(out, 't', instant->ms);
+  if (const auto floats = columnar::floats_of(value))
+    return floats->for_each([&out](std::size_t /*at*/, double each) { put_key_real(out, each); });
   const auto put = [&out]<class Held>(const Held& held) {
     if constexpr (std::is_same_v<Held, bool>) {
       put_key_integer(out, 'b', held ? 1 : 0);

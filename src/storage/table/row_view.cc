@@ -7,7 +7,6 @@
 
 #include "base/util/assert.h"
 #include "base/value/document.h"
-#include "base/value/float_elements.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/change_builder.h"
@@ -200,7 +199,8 @@ bool RowViewReader::take_plain_document(CellView& cell) {
       document_.append(cell.bytes.substr(kept, next - kept));
       kept = end;
     } else if (view.kind == kList) {
-      is_plain = is_plain && columnar::take_floats(view.bytes, [](double) {}).empty();
+      const auto floats = columnar::floats_in(view);
+      is_plain = is_plain && (view.bytes.empty() || (floats && floats->is_finite()));
     } else {
       is_plain =
           is_plain && (view.kind == kString || view.kind == kInteger || view.kind == kFloat ||

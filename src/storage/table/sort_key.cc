@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/temporal/text.h"
+#include "base/value/float_list.h"
 #include "base/value/point.h"
 
 namespace braid::table {
@@ -135,9 +136,9 @@ void put_map(std::string& out, const Value::Object& map, std::size_t size_max) {
 template <class Elements>
 void put_list(std::string& out, const Elements& elements, std::size_t size_max) {
   put_key_type(out, KeyType::list);
-  for (const auto& element : elements) {
+  for (std::size_t i = 0; i < elements.size(); ++i) {
     if (out.size() >= size_max) return;
-    append_sort_key(out, element, size_max);
+    append_sort_key(out, elements[i], size_max);
   }
   put_key_type(out, KeyType::end);
 }
@@ -161,6 +162,7 @@ void append_sort_key(std::string& out, const Value& value, std::size_t size_max)
     return put_temporal(out, KeyType::zoned_date_time, temporal::sort_key_of_epoch_ms(instant->ms));
   if (const auto* const blob = value.as<Blob>())
     return put_terminated(out, KeyType::blob, std::string_view(blob->bytes).substr(0, size_max));
+  if (const auto floats = columnar::floats_of(value)) return put_list(out, *floats, size_max);
   if (const auto* const list = value.as<Value::List>()) return put_list(out, *list, size_max);
   if (const auto* const vector = value.as<Value::Vector>()) return put_list(out, *vector, size_max);
   if (const auto* const map = value.as<Value::Object>()) return put_map(out, *map, size_max);

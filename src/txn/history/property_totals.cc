@@ -12,7 +12,7 @@ Status PropertyTotals::Members::read(const RowColumns& row) {
     BRAID_ASSIGN(bytes, at->fragment->bytes_at(at->place, schema::kPropertiesProperty, scratch));
   } else {
     BRAID_ASSIGN(const Value document, row.value(schema::kPropertiesProperty));
-    scratch = columnar::encode_document(document);
+    scratch = columnar::encode_stored_document(document);
     bytes = scratch;
   }
   all.clear();
@@ -55,7 +55,7 @@ Status PropertyTotals::add(const std::string& type, RowPairs& pairs, const RowCo
     for (; old != earlier_.all.end() && old->first < name; ++old)
       BRAID_TRY(count({declared.is_edge, type, old->first}, true, false));
     const bool had_value = old != earlier_.all.end() && old->first == name;
-    if (!had_value || old->second != value)
+    if (!had_value || !columnar::same_document(old->second, value))
       BRAID_TRY(count({declared.is_edge, type, name}, had_value, true));
     if (had_value) ++old;
   }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/value/convert.h"
+#include "base/value/document.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/row_filter.h"
@@ -415,11 +416,11 @@ Result<bool> RowPairs::differ_in(std::size_t column, const RowColumns& was, cons
   const table::FragmentPointer* const from = was.in_fragment();
   const table::FragmentPointer* const to = is.in_fragment();
   if (kind == columnar::ScalarKind::json && is_same_kind && from != nullptr && to != nullptr) {
-    // A document has one encoding, which is never empty.
+    // The encoding of a document is never empty.
     BRAID_ASSIGN(const auto old_bytes,
                  from->fragment->bytes_at(from->place, *paired, earlier_text_));
     BRAID_ASSIGN(const auto new_bytes, to->fragment->bytes_at(to->place, column, later_text_));
-    return old_bytes != new_bytes;
+    return !columnar::same_document(old_bytes, new_bytes);
   }
   if (columnar::is_integer(kind) && is_same_kind && from != nullptr && to != nullptr &&
       table_.after->properties[column].type.shape == columnar::Shape::scalar) {

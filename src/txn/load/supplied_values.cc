@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/hash.h"
+#include "base/value/float_list.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/embedded_vectors.h"
@@ -61,6 +62,14 @@ struct ValueHasher {
 };
 
 std::uint64_t hash_value(const Value& value, std::uint64_t seed) {
+  // The lowest byte of any other type is a tag.
+  constexpr std::uint64_t kFloatsType = 0xFF;
+  const auto* const plain = value.packed() == nullptr ? value.as<Value::List>() : nullptr;
+  const bool may_pack = plain != nullptr && plain->size() >= columnar::kPackedFloatsMin &&
+                        plain->front().is<double>();
+  const Value packed = may_pack ? columnar::list_value(*plain) : Value();
+  if (const auto floats = columnar::floats_of(may_pack ? packed : value))
+    return hash_text(floats->bytes(), ValueHasher{seed}(kFloatsType + floats->size() * 256));
   const std::uint64_t type = value.variant().index() << 8U | static_cast<unsigned>(value.tag());
   return std::visit(ValueHasher{ValueHasher{seed}(type)}, value.variant());
 }

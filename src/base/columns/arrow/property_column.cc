@@ -82,7 +82,7 @@ Status append_scalar(ArrayBuilder& builder, ScalarKind kind, const Value& value)
     case ScalarKind::f64: return append_fixed(builder, required(value.as<double>()));
     case ScalarKind::date: return append_fixed(builder, required(value.as<Date>()).days);
     case ScalarKind::date_time: return append_fixed(builder, required(value.as<DateTime>()).ms);
-    case ScalarKind::json: return append_bytes(builder, encode_document(value));
+    case ScalarKind::json: return append_bytes(builder, encode_stored_document(value));
   }
   return Unit{};
 }

@@ -302,6 +302,10 @@ Result<std::string_view> Column::kept_text(std::size_t row) const {
   const std::size_t page = row >> shift_;
   if (states_.empty() || has(page, kDecoded)) return array_->bytes(row);
   BRAID_ASSIGN(const std::string_view bytes, checked_page(page));
+  if (encoding_ == Encoding::text &&
+      entry(page + 1).text_end - entry(page).text_end >= kLongTextBytes * rows_in(page)) {
+    if (const auto found = TextPage(bytes, rows_in(page)).in_place(within_page(row))) return *found;
+  }
   if ((encoding_ == Encoding::text && TextPage(bytes, rows_in(page)).is_compressed()) ||
       is_page_due(page)) {
     BRAID_TRY(decode_kept(page, page + 1));

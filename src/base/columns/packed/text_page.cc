@@ -130,7 +130,10 @@ void write_text_page(Texts texts, bool may_compress, base::ByteWriter& out) {
     return write(TextPage::Kind::base32, prefix, texts.front().size() - prefix.size());
 
   const std::string compressed = may_compress ? compress_texts(texts, prefix.size()) : "";
-  if (!compressed.empty()) prefix = {};
+  // A long value without a prefix is read in place.
+  const std::size_t first_bytes = texts.front().size();
+  if (!compressed.empty() || (first_bytes >= kLongTextBytes && 4 * prefix.size() < first_bytes))
+    prefix = {};
   std::uint64_t end = 0;
   for (std::size_t i = 0; i < texts.size(); ++i)
     numbers[i] = end += texts[i].size() - prefix.size();
@@ -166,8 +169,13 @@ std::string_view TextPage::suffix(std::size_t row, std::span<char, kDigitsMax> d
   return {digits.data(), size};
 }
 
+std::optional<std::string_view> TextPage::in_place(std::size_t row) const {
+  if (kind_ != Kind::plain || !prefix_.empty()) return std::nullopt;
+  return slice(row, body_);
+}
+
 std::string_view TextPage::text(std::size_t row, std::string& scratch) const {
-  if (kind_ == Kind::plain && prefix_.empty()) return slice(row, body_);
+  if (const auto found = in_place(row)) return *found;
   std::array<char, kDigitsMax> digits{};
   scratch.clear();
   if (!prefix_.empty()) scratch.append(prefix_);

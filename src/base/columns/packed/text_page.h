@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -13,6 +14,8 @@
 
 namespace braid::columnar::packed {
 
+/// Texts of this size are read in their page, unless it is compressed.
+inline constexpr std::size_t kLongTextBytes = 128;
 inline constexpr std::uint64_t kHashedKey = std::uint64_t{1} << 63U;
 
 /// The value of a canonical decimal below 2^63, which identifies the text. For any other text, a
@@ -44,6 +47,8 @@ class TextPage {
     return kind_ == Kind::decimal && prefix_.empty() ? &numbers_ : nullptr;
   }
 
+  /// Nothing unless the page has the whole text in one piece.
+  std::optional<std::string_view> in_place(std::size_t row) const;
   /// Points into the page or into `scratch`. Requires: not compressed.
   std::string_view text(std::size_t row, std::string& scratch) const;
   /// A row of a compressed page, within the result of unpack().

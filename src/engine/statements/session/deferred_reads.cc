@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/value/float_list.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/request_vectors.h"
 #include "engine/statements/cross_modal/open_transaction.h"
@@ -44,6 +45,11 @@ struct FingerprintWriter {
   }
   void operator()(const Value& value) {
     out += static_cast<char>(value.tag());
+    if (const auto floats = columnar::floats_of(value)) {
+      out += static_cast<char>(std::variant_npos);
+      (*this)(floats->layout());
+      return (*this)(std::string(floats->bytes()));
+    }
     out += static_cast<char>(value.variant().index());
     std::visit(*this, value.variant());
   }

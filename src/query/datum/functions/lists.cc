@@ -13,7 +13,7 @@ namespace {
 Result<Datum> size_of(const Call& call) {
   if (call[0].is(Type::string)) return Datum::integer(count_characters(call[0].text()));
   if (call[0].is(Type::bytes)) return Datum::natural(call[0].text().size());
-  return Datum::natural(call[0].elements().size() / (call[0].is(Type::path) ? 2 : 1));
+  return Datum::natural(call[0].size() / (call[0].is(Type::path) ? 2 : 1));
 }
 
 std::optional<Column> size_kernel(Columns arguments, std::size_t /*rows*/, TextBuilder& /*texts*/) {
@@ -24,15 +24,14 @@ std::optional<Column> size_kernel(Columns arguments, std::size_t /*rows*/, TextB
 
 Result<Datum> is_empty(const Call& call) {
   if (call[0].is(Type::string)) return Datum::boolean(call[0].text().empty());
-  return Datum::boolean(call[0].is(Type::map) ? call[0].entries().empty()
-                                              : call[0].elements().empty());
+  return Datum::boolean(call[0].is(Type::map) ? call[0].entries().empty() : call[0].size() == 0);
 }
 
 Result<Datum> first_element(const Call& call) {
-  return call[0].elements().empty() ? Datum() : call[0].elements().front();
+  return call[0].size() == 0 ? Datum() : call[0].element(0);
 }
 Result<Datum> last_element(const Call& call) {
-  return call[0].elements().empty() ? Datum() : call[0].elements().back();
+  return call[0].size() == 0 ? Datum() : call[0].element(call[0].size() - 1);
 }
 
 Result<Datum> slice(const Call& call, std::int64_t from, std::int64_t to) {

@@ -28,7 +28,7 @@ Datum as_coordinate(const Datum& number, bool is_integer, unsigned bits) {
   if (!is_integer) {
     constexpr double kRoundsToInfinity = 0x1.ffffffp127;
     if (std::abs(real) >= kRoundsToInfinity) return {};
-    return Datum::real(datum::widen(static_cast<float>(real), datum::F32As::decimal));
+    return Datum::real(double{static_cast<float>(real)});
   }
   if (std::abs(real) > 0x1p64) return {};
   const Wide whole = number.is(Type::real) ? static_cast<Wide>(real) : wide_of(number);

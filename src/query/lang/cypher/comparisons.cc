@@ -50,7 +50,8 @@ Conversion conversion_of(const StaticType& value, const StaticType& other, Conve
   }
   const bool reads_text = !value.inferred.is_declared && (scalar_types(other) & kString) == 0;
   if (stored_rank(other) > stored_rank(value))
-    return {.kind = beside.stored, .day = day, .reads_text = reads_text};
+    return {
+        .kind = beside.stored, .day = day, .is_exact = beside.is_vector, .reads_text = reads_text};
   if (stored_rank(other) < stored_rank(value) || (!has_instants(value) && !has_instants(other)))
     return {};
   // Neither side sets the form, so both become instants unless they have one type anyway.

@@ -66,9 +66,8 @@ StaticType type_of(const schema::Property& property) {
     out.inferred.words = std::make_shared<const Vocabulary>(
         Vocabulary{"value of " + cited(property.name), declared.enum_values});
   }
-  const bool is_list =
-      declared.shape == columnar::Shape::list || declared.shape == columnar::Shape::vector;
-  return is_list ? out.list() : out;
+  out.inferred.is_vector = declared.shape == columnar::Shape::vector;
+  return declared.shape == columnar::Shape::list || out.inferred.is_vector ? out.list() : out;
 }
 
 StaticType schemaless_property(TypeSet owners, const Term* labels, std::string_view name) {

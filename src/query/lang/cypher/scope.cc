@@ -55,6 +55,7 @@ StaticType StaticType::part() const {
                     inferred.stored,  inferred.words};
   }
   out.inferred.source = inferred.source;
+  out.inferred.is_vector = inferred.is_vector;
   pass_origins(inferred, 1, out.inferred);
   return out;
 }
@@ -64,6 +65,7 @@ StaticType StaticType::list() const {
                  types,
                  labels,
                  {kList, known(), inferred.is_declared, false, inferred.stored, inferred.words}};
+  out.inferred.is_vector = inferred.is_vector;
   pass_origins(inferred, -1, out.inferred);
   return out;
 }
@@ -88,7 +90,8 @@ void StaticType::include(const StaticType& other) {
   inferred.types |= other.known();
   inferred.elements |= other.known_elements();
   inferred.is_declared = inferred.is_declared || other.inferred.is_declared;
-  if (inferred.stored != other.inferred.stored) inferred.stored.reset();
+  if (inferred.stored != other.inferred.stored || inferred.is_vector != other.inferred.is_vector)
+    inferred.stored.reset();
   if (inferred.words == nullptr || other.inferred.words == nullptr ||
       inferred.words->words != other.inferred.words->words) {
     inferred.words.reset();

@@ -80,6 +80,8 @@ struct Inferred {
   bool has_other_origin = false;
   /// A label expression that a WHERE requires of a node or edge whose pattern has none.
   const Term* labels = nullptr;
+  /// `stored` stands for the elements of a Vector, which are widened by a cast.
+  bool is_vector = false;
 };
 
 /// What a value may be, besides null. The compiler rejects a use that fits none of the `types`.

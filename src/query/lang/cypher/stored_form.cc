@@ -123,7 +123,8 @@ datum::Datum Conversion::of(const datum::Datum& value) const {
   if (kind == ScalarKind::date_time) return as_instant(value, is_exact);
   if (kind == ScalarKind::f64) return datum::Datum::real(value.as_real());
   const auto rounded = columnar::nearest_f32(value.as_real());
-  return rounded ? datum::Datum::real(datum::widen(*rounded, datum::F32As::decimal)) : value;
+  const datum::F32As how = is_exact ? datum::F32As::exact : datum::F32As::decimal;
+  return rounded ? datum::Datum::real(datum::widen(*rounded, how)) : value;
 }
 
 algebra::Expression Conversion::of(algebra::Expression value) const {

@@ -29,7 +29,8 @@ struct Conversion {
 
   std::optional<columnar::ScalarKind> kind = {};
   Day day = Day::none;
-  /// An instant keeps its digits after the millisecond, because it is beside a computed one.
+  /// An instant keeps its digits after the millisecond, because it is beside a computed one. An F32
+  /// is widened by a cast, because it is beside a Vector.
   bool is_exact = false;
   /// ISO 8601 text is a date or an instant, since JSON has no other way to give one.
   bool reads_text = false;

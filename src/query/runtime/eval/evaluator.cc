@@ -18,6 +18,20 @@
 #include "query/runtime/subplan.h"
 
 namespace braid::runtime {
+namespace {
+
+/// A call on long lists counts as many rows, so that a scan of few vectors gets several threads.
+std::uint64_t list_work_per_row(std::span<const ColumnPointer> operands) {
+  constexpr std::size_t kElementsPerRow = 32;
+  std::size_t elements = 0;
+  for (const ColumnPointer& operand : operands) {
+    if (!operand->is_packed() && !operand->datums().empty() && operand->datums()[0].is(Type::list))
+      elements = std::max(elements, operand->datums()[0].size());
+  }
+  return elements / kElementsPerRow;
+}
+
+}  // namespace
 
 using Kind = Expression::Kind;
 
@@ -207,7 +221,9 @@ Result<ColumnPointer> Evaluator::fused(const Expression& expression, const Batch
     return shared(function->apply({&maps, 1}, batch.size, context_.calls));
   }
   if (first.kind != Kind::property || first.operands[0].kind != Kind::slot ||
-      first.use != algebra::Use::none || (function != nullptr && function->name != "size")) {
+      first.use != algebra::Use::none ||
+      (expression.kind == Kind::is_null && first.watch != nullptr) ||
+      (function != nullptr && function->name != "size")) {
     return ColumnPointer();
   }
   const Column* const owners = batch.column(first.operands[0].slot).get();
@@ -215,6 +231,12 @@ Result<ColumnPointer> Evaluator::fused(const Expression& expression, const Batch
   if ((!holds_only(*owners, Type::node) && !holds_only(*owners, Type::edge)) ||
       RepeatedRows::has_long_runs({&owners, 1}, batch.size)) {
     return ColumnPointer();
+  }
+  if (expression.kind == Kind::is_null) {
+    BRAID_TRY(context_.budget.step(1 + batch.size / 16));
+    BRAID_ASSIGN(const ColumnPointer present,
+                 shared(context_.graph.property(*owners, first.names[0], Wanted::kPresence)));
+    return shared(primitive(expression, {&present, 1}, batch.size, context_.graph));
   }
   BRAID_ASSIGN(const auto stored, StoredList::of(owners->bits(), first.names[0], context_.graph));
   if (stored.empty()) return ColumnPointer();
@@ -230,6 +252,7 @@ Result<ColumnPointer> Evaluator::fused(const Expression& expression, const Batch
 
 Result<ColumnPointer> Evaluator::strict(const Expression& expression, const Batch& batch) {
   if (expression.kind == Kind::subscript ||
+      (expression.kind == Kind::is_null && expression.use == algebra::Use::none) ||
       (expression.kind == Kind::call && expression.operands.size() == 1)) {
     if (auto values = fused(expression, batch); !values || *values != nullptr) return values;
   }
@@ -242,6 +265,7 @@ Result<ColumnPointer> Evaluator::strict(const Expression& expression, const Batc
   BRAID_TRY(context_.budget.step(1 + rows / 16));
   if (expression.use != algebra::Use::none && context_.recorder)
     context_.recorder->note_read(expression, operands, rows);
+  if (expression.function) context_.work += rows * list_work_per_row(operands);
   const auto apply = [&]() -> Result<Column> {
     if (expression.function) return expression.function->apply(operands, rows, context_.calls);
     if (expression.kind >= Kind::text_match && expression.kind <= Kind::vector_distance)

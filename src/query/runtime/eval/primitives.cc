@@ -38,17 +38,16 @@ Result<Datum> member_of(const Datum& owner, std::string_view name, GraphView& gr
   return value == nullptr ? Datum() : *value;
 }
 
-const Datum& element_at(std::span<const Datum> list, std::int64_t index) {
-  static const Datum kNull;
-  const auto at = static_cast<std::size_t>(index < 0 ? index + std::ssize(list) : index);
-  return at < list.size() ? list[at] : kNull;
+Datum element_at(const Datum& list, std::int64_t index) {
+  const std::size_t at = static_cast<std::size_t>(index) + (index < 0 ? list.size() : 0);
+  return at < list.size() ? list.element(at) : Datum();
 }
 
 Result<Datum> subscript(const Datum& owner, const Datum& index, GraphView& graph) {
   if (index.is_null()) return Datum();
   if (owner.is(Type::list)) {
     if (!index.is(Type::integer)) return datum::wrong_type("a list index", "an Integer", index);
-    return element_at(owner.elements(), index.bits());
+    return element_at(owner, index.bits());
   }
   if (!owner.is(Type::map) && !owner.is_element() && !owner.is_temporal() &&
       !owner.is(Type::point)) {
@@ -214,7 +213,7 @@ std::optional<Column> primitive_kernel(const Expression& expression, Operands op
   if (expression.kind == Primitive::subscript && last.packed_type() == Type::integer &&
       last.nulls().empty()) {
     return members_of(Type::list, first, rows, [&](const Datum& list, std::size_t row) {
-      return element_at(list.elements(), last.bits()[row * last.stride()]);
+      return element_at(list, last.bits()[row * last.stride()]);
     });
   }
   if (expression.kind != Primitive::starts_with || !last.is_constant() || !last[0].is(Type::string))

@@ -83,20 +83,20 @@ Result<Datum> GraphView::property(Element element, std::string_view name) {
   return row.property(reader.type(), name, context_.f32_as, &context_.budget);
 }
 
-Result<std::optional<Column>> GraphView::read_in_bulk(const Column& elements,
-                                                      std::string_view name) {
+Result<std::optional<Column>> GraphView::read_in_bulk(const Column& elements, std::string_view name,
+                                                      Wanted wanted) {
   const Element sample =
       elements.nulls().empty() ? elements.bits()[0] : std::ranges::max(elements.bits());
   const std::pair key(table_position(sample), std::string(name));
   if (!schema().is_schemaless()) {
     auto& reader = property_readers_[key];
     if (reader == nullptr) reader = std::make_shared<PropertyReader>(*this, name, sample);
-    return reader->read(elements);
+    return reader->read(elements, wanted);
   }
   if (table_of(sample).shared_rows() == nullptr) return std::nullopt;
   auto& reader = member_readers_[key];
   if (reader == nullptr) reader = std::make_shared<MemberReader>(*this, table_of(sample), name);
-  BRAID_ASSIGN(Column values, reader->read(elements));
+  BRAID_ASSIGN(Column values, reader->read(elements, wanted));
   return std::optional(std::move(values));
 }
 
@@ -152,11 +152,11 @@ void GraphView::plan_reads(const Column& elements, std::optional<std::string_vie
   }
 }
 
-Result<Column> GraphView::property(const Column& elements, std::string_view name) {
-  const std::pair wanted(&elements, name);
-  const env::ReadAhead ahead([this, &wanted] {
+Result<Column> GraphView::property(const Column& elements, std::string_view name, Wanted wanted) {
+  const std::pair cells(&elements, name);
+  const env::ReadAhead ahead([this, &cells] {
     env::ReadAhead::Reads reads;
-    plan_reads(*wanted.first, wanted.second, reads);
+    plan_reads(*cells.first, cells.second, reads);
     return reads;
   });
   const std::span<const Element> bits = elements.bits();
@@ -165,7 +165,7 @@ Result<Column> GraphView::property(const Column& elements, std::string_view name
   if (bits.size() >= std::min(kManyRows, context_.options.batch_rows)) {
     BRAID_ASSIGN(std::optional<Column> values, context_.reads || !changes_.empty()
                                                    ? read_with_changes(elements, name)
-                                                   : read_in_bulk(elements, name));
+                                                   : read_in_bulk(elements, name, wanted));
     if (values) return *std::move(values);
   }
   TableReader* reader = nullptr;

@@ -19,6 +19,9 @@ class LabelReader;
 class MemberReader;
 class PropertyReader;
 
+/// What a caller needs of a property. With kPresence, only the nulls of the result have a meaning.
+enum class Wanted : std::uint8_t { kValues, kPresence };
+
 class GraphView {
  public:
   explicit GraphView(ReadContext context);
@@ -54,7 +57,8 @@ class GraphView {
   IntegerIds& integer_ids();
   Result<Datum> property(Element element, std::string_view name);
   /// `elements`: a packed column of nodes or edges. Checks that they exist.
-  Result<Column> property(const Column& elements, std::string_view name);
+  Result<Column> property(const Column& elements, std::string_view name,
+                          Wanted wanted = Wanted::kValues);
   /// Adds the reads that download a property of these elements, or all of their properties. It adds
   /// none for a scan, which fragments notice by themselves, or if the column has no elements.
   void plan_reads(const Column& elements, std::optional<std::string_view> name,
@@ -76,7 +80,8 @@ class GraphView {
 
  private:
   /// Nothing if the rows must be read singly.
-  Result<std::optional<Column>> read_in_bulk(const Column& elements, std::string_view name);
+  Result<std::optional<Column>> read_in_bulk(const Column& elements, std::string_view name,
+                                             Wanted wanted = Wanted::kValues);
   /// The same with the statement's changes. Records the reads.
   Result<std::optional<Column>> read_with_changes(const Column& elements, std::string_view name);
 

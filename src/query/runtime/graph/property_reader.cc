@@ -204,8 +204,24 @@ Result<std::optional<Column>> PropertyReader::read_text(const Column& elements) 
   return Column::of_datums(std::move(values));
 }
 
-Result<std::optional<Column>> PropertyReader::read(const Column& elements) {
+Result<std::optional<Column>> PropertyReader::read_presence(const Column& elements) {
+  std::vector<std::uint8_t> nulls(elements.size());
+  const auto take_from = [&nulls](const Block& block) {
+    return [&nulls, array = block.array](std::size_t at, std::size_t offset) {
+      nulls[at] = array->is_null(offset) ? 1 : 0;
+    };
+  };
+  BRAID_ASSIGN(const Selection others, visit(elements, take_from));
+  for (const std::uint32_t at : others) {
+    BRAID_ASSIGN(const Datum value, read_one(elements, at));
+    nulls[at] = value.is_null() ? 1 : 0;
+  }
+  return Column(Type::boolean, std::vector<std::int64_t>(elements.size()), std::move(nulls));
+}
+
+Result<std::optional<Column>> PropertyReader::read(const Column& elements, Wanted wanted) {
   using columnar::ScalarKind;
+  if (!kind_ && wanted == Wanted::kPresence) return read_presence(elements);
   switch (kind_.value_or(ScalarKind::json)) {
     case ScalarKind::boolean: return read_packed<bool>(elements, Type::boolean);
     case ScalarKind::i32: return read_packed<std::int32_t>(elements, Type::integer);

@@ -19,7 +19,7 @@ class PropertyReader {
 
   /// Nothing if some value has another type. Requires: the statement has changed nothing.
   /// The caller records the reads.
-  Result<std::optional<Column>> read(const Column& elements);
+  Result<std::optional<Column>> read(const Column& elements, Wanted wanted);
 
  private:
   struct Block {
@@ -53,6 +53,7 @@ class PropertyReader {
   /// visit() for strings.
   Result<Selection> view_bytes(const Column& elements, std::vector<Datum>& values);
   Result<std::optional<Column>> read_text(const Column& elements);
+  Result<std::optional<Column>> read_presence(const Column& elements);
 
   GraphView& graph_;
   const std::string name_;

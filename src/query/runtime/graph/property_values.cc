@@ -84,7 +84,7 @@ Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std:
 }
 
 Status check_schemaless_value(const Datum& value, std::string_view name) {
-  if (value.is(Type::list)) {
+  if (value.is(Type::list) && !value.as_floats()) {
     for (const Datum& element : value.elements()) BRAID_TRY(check_schemaless_value(element, name));
   } else if (value.is(Type::map)) {
     for (const auto& entry : value.entries()) BRAID_TRY(check_schemaless_value(entry.second, name));

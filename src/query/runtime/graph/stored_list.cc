@@ -26,8 +26,9 @@ Result<bool> StoredList::locate(const StoredRow& row, const schema::RecordType& 
     const auto found = type.property_index(name);
     if (!found) return true;
     position = *found;
-    if (!is_plain_list(type.properties[position].type)) return false;
-    kind_ = element_kind(type.properties[position].type);
+    const columnar::PropertyType& declared = type.properties[position].type;
+    if (!is_plain_list(declared) || declared.shape == columnar::Shape::vector) return false;
+    kind_ = declared.kind;
   }
   if (row.image != nullptr) {
     value_ = &row.image->values[position];
@@ -35,9 +36,9 @@ Result<bool> StoredList::locate(const StoredRow& row, const schema::RecordType& 
       value_ = columnar::find_member(*object, name);
     if (value_ != nullptr && value_->is_null()) value_ = nullptr;
     if (value_ == nullptr) return true;
-    if (const auto* const list = value_->as<Value::List>()) range_.size = list->size();
-    if (const auto* const vector = value_->as<Value::Vector>()) range_.size = vector->size();
-    return value_->is<Value::List>() || value_->is<Value::Vector>();
+    if (columnar::floats_of(*value_) || !value_->is<Value::List>()) return false;
+    range_.size = value_->as<Value::List>()->size();
+    return true;
   }
   if (!type.is_schemaless) {
     BRAID_ASSIGN(const auto* const array, row.block->values_at(position, row.offset));
@@ -47,7 +48,7 @@ Result<bool> StoredList::locate(const StoredRow& row, const schema::RecordType& 
     return true;
   }
   BRAID_ASSIGN(const columnar::DocumentView member, row.member(name));
-  if (member.kind != columnar::DocumentView::Kind::kList)
+  if (member.kind != columnar::DocumentView::Kind::kList || member.packing)
     return member.kind == columnar::DocumentView::Kind::kNull;
   document_ = columnar::container_bytes(member);
   return true;
@@ -82,9 +83,7 @@ Result<Datum> StoredList::at(const Datum& index, const ReadContext& context) con
   if (position >= range_.size) return Datum();
   if (elements_ != nullptr)
     return view_of_scalar(*elements_, kind_, range_.begin + position, context.f32_as);
-  if (const auto* const list = value_->as<Value::List>())
-    return view_of((*list)[position], context.f32_as);
-  return Datum::real(datum::widen((*value_->as<Value::Vector>())[position], context.f32_as));
+  return view_of((*value_->as<Value::List>())[position], context.f32_as);
 }
 
 }  // namespace braid::runtime

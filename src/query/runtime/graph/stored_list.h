@@ -14,8 +14,8 @@ namespace braid::runtime {
 /// A committed list, or null. It is valid until the statement ends.
 class StoredList {
  public:
-  /// One for each node or edge. None if one of them has another value, or one that the statement
-  /// has changed.
+  /// One for each node or edge. None if one of them has another value, one that the statement has
+  /// changed, or packed floats, which a datum reads in place.
   static Result<std::vector<StoredList>> of(std::span<const Element> owners, std::string_view name,
                                             GraphView& graph);
 

@@ -21,6 +21,7 @@ constexpr std::size_t kUncheckedElementsMax = std::size_t{1} << 16;
 std::uint64_t count_encoded_values(const columnar::DocumentView& view, std::size_t depth) {
   using Holds = columnar::DocumentView::Kind;
   std::uint64_t count = 1;
+  if (view.packing) return count;  // it is not decoded
   if ((view.kind != Holds::kList && view.kind != Holds::kObject) ||
       depth == columnar::kDocumentDepthMax)
     return count;
@@ -58,6 +59,9 @@ Result<Datum> view_of(const Value& value, datum::F32As f32_as) {
   if (const auto* text = value.as<std::string>(); text && value.tag() == Value::Tag::kNone) {
     return Datum::view(*text);
   }
+  if (const auto floats = columnar::floats_of(value)) return Datum::floats(*floats);
+  if (const auto* const vector = value.as<Value::Vector>())
+    return Datum::floats(columnar::FloatSpan(std::span(*vector)));
   return datum::from_value(value, f32_as);
 }
 
@@ -79,6 +83,7 @@ Result<Datum> view_of_document(const columnar::DocumentView& view, const datum::
   if (Datum scalar;
       view.kind == columnar::DocumentView::Kind::kNull || view_scalar_document(view, scalar))
     return scalar;
+  if (const auto floats = columnar::floats_in(view)) return Datum::floats(*floats);
   if (budget != nullptr && view.bytes.size() > kUncheckedElementsMax)
     BRAID_TRY(budget->check_room(count_encoded_values(view, 0) * kDecodedElementBytes));
   if (view.kind == columnar::DocumentView::Kind::kList) {
@@ -160,6 +165,13 @@ Result<Datum> StoredRow::property_at(const schema::RecordType& type, std::size_t
   if (!is_plain_list(declared))
     return datum::from_value(arrow::value_at(*array, declared, offset), f32_as);
   const arrow::ListRange range = array->list(offset);
+  if (const arrow::Array& numbers = array->child(); numbers.null_count() == 0) {
+    const auto of = [range](auto all) {
+      return Datum::floats(columnar::FloatSpan(all.subspan(range.begin, range.size)));
+    };
+    if (declared.shape == Shape::vector) return of(numbers.values<float>());
+    if (numbers.type().id() == arrow::TypeId::f64) return of(numbers.values<double>());
+  }
   Datum::List elements(range.size);
   for (std::size_t i = 0; i < range.size; ++i) {
     BRAID_ASSIGN(elements[i],

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "query/datum/kernel.h"
 #include "query/plan/names.h"
 #include "query/runtime/graph/virtual_edges.h"
 #include "storage/table/row_naming.h"

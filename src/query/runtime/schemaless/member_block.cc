@@ -29,6 +29,7 @@ Result<std::optional<MemberBlock>> MemberBlock::if_due(const table::RowBlock& bl
   out.parts_.reserve(arrays->size());
   for (const table::MemberArray& array : *arrays) {
     Part& part = out.parts_.emplace_back(Part{type_of_member(array.kind), array.rows});
+    part.has_property = array.kind != columnar::packed::MemberKind::kRest;
     if (part.type == datum::Type::string) {
       part.texts = TextReader(*array.values);
     } else if (part.type != kUnread) {

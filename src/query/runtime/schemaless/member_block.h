@@ -26,6 +26,8 @@ class MemberBlock {
     /// A packed type has the first, and a string the second.
     const std::int64_t* bits = nullptr;
     TextReader texts = {};
+    /// Whether each of its rows has the property. A row of the rest may lack it.
+    bool has_property = true;
   };
   struct Found {
     /// Null if the row lacks the property.

@@ -16,7 +16,7 @@ constexpr std::size_t kRecentBlocksMax = 4096;
 // Each position is set once, in ascending order.
 class MemberReader::Output {
  public:
-  explicit Output(std::size_t size) : size_(size) {}
+  Output(std::size_t size, Wanted wanted) : size_(size), wanted_(wanted) {}
 
   void set_null(std::size_t at) {
     if (!datums_.empty()) return;
@@ -44,6 +44,8 @@ class MemberReader::Output {
       std::construct_at(&datums_[at], Datum::view(found.part->texts[found.position]));
     } else if (found.part->type != MemberBlock::kUnread) {
       set(at, found.value());
+    } else if (wanted_ == Wanted::kPresence && found.part->has_property) {
+      set(at, Datum::boolean(true));
     } else {
       return false;
     }
@@ -95,6 +97,7 @@ class MemberReader::Output {
   }
 
   const std::size_t size_;
+  const Wanted wanted_;
   Type type_ = Type::null;
   std::vector<std::int64_t> bits_;
   std::vector<std::uint8_t> nulls_;
@@ -177,8 +180,8 @@ Status MemberReader::read_scattered(const Column& elements, Output& out) {
   return Unit{};
 }
 
-Result<Column> MemberReader::read(const Column& elements) {
-  Output out(elements.size());
+Result<Column> MemberReader::read(const Column& elements, Wanted wanted) {
+  Output out(elements.size(), wanted);
   BRAID_TRY(elements.is_sequence() ? read_sequence(elements, out) : read_scattered(elements, out));
   return std::move(out).finish();
 }

@@ -18,7 +18,7 @@ class MemberReader {
   MemberReader(GraphView& graph, TableReader& table, std::string_view name);
 
   /// Requires: the statement has changed nothing. The caller records the reads.
-  Result<Column> read(const Column& elements);
+  Result<Column> read(const Column& elements, Wanted wanted);
 
  private:
   /// The values so far. They are packed while all have one packed type.

@@ -80,9 +80,7 @@ bool is_same_argument(const Column& column, std::size_t row, const Datum& known)
   const Datum value = column[row];
   if (value.type() != known.type()) return false;
   if (value.is(Type::string)) return value.text() == known.text();
-  if (value.is(Type::list))
-    return value.elements().data() == known.elements().data() &&
-           value.elements().size() == known.elements().size();
+  if (value.is(Type::list)) return value.is_identical(known);
   return value.is_packed() && value.bits() == known.bits();
 }
 
@@ -92,8 +90,9 @@ Result<std::vector<float>> query_vector_of(const Datum& list) {
   if (!list.is(Type::list))
     return datum::wrong_type("a vector search", "a List of numbers or a String", list);
   std::vector<float> out;
-  out.reserve(list.elements().size());
-  for (const Datum& element : list.elements()) {
+  out.reserve(list.size());
+  while (out.size() < list.size()) {
+    const Datum element = list.element(out.size());
     if (!element.is_number()) return datum::wrong_type("a query vector", "numbers", element);
     if (!(std::abs(element.as_real()) <= double{std::numeric_limits<float>::max()})) {
       return Error(ErrorCode::type_error,

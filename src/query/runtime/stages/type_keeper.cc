@@ -38,7 +38,11 @@ bool may_have_lost_type(const Datum& value, Notation notation, bool is_replacing
              text.starts_with(columnar::kPointPrefix) ||
              (!text.empty() && (base::is_digit(text[0]) || text.find_first_of("+-P[{") == 0));
     }
-    case Type::list: return std::ranges::any_of(value.elements(), may);
+    case Type::list:
+      for (std::size_t i = 0; i < value.size(); ++i) {
+        if (may(value.element(i))) return true;
+      }
+      return false;
     case Type::map:
       return std::ranges::any_of(value.entries(), [&](const auto& entry) {
         return entry.first.starts_with('$') || may(entry.second);
@@ -143,7 +147,7 @@ Result<Datum> TypeKeeper::keep(const Given& given, Element element, std::string_
   Result<Datum> stored = context_.graph.property(element, name);
   if (!stored && stored.error().kind() == ErrorKind::kCorrupt) return stored;
   if (!stored) return value;
-  const bool is_empty = stored->is_null() || (stored->is(Type::list) && stored->elements().empty());
+  const bool is_empty = stored->is_null() || (stored->is(Type::list) && stored->size() == 0);
   const columnar::Restoring how{*notation, !is_empty,
                                 type.is_schemaless && *notation == Notation::kJson};
   const bool is_text = value.is(Type::string) && stored->is(Type::string);
