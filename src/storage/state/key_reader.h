@@ -22,6 +22,7 @@ inline constexpr char kTerminator = '\x01';
 class KeyReader {
  public:
   explicit KeyReader(std::string_view key) : reader_(key), key_(key) {}
+  KeyReader(std::string_view key, KeyFamily expected) : KeyReader(key) { family(expected); }
 
   void family(KeyFamily expected) {
     if (reader_.u8() != static_cast<std::uint8_t>(expected)) reader_.fail();
@@ -38,6 +39,8 @@ class KeyReader {
   Array array() {
     return reader_.array<Array>();
   }
+  TableId table() { return TableId{u64()}; }
+  BranchIncarnation branch() { return BranchIncarnation{u64()}; }
   Position position() { return Position{~u64()}; }
 
   // Calls `keep` with each unescaped byte.
@@ -110,6 +113,12 @@ class KeyReader {
     const Status status = reader_.finish(what);
     if (!status) return status.error().with("key", base::hex(key_.substr(0, 64)));  // S5
     return Unit{};
+  }
+  /// Build `decoded` with braces, which read its parts from left to right.
+  template <class Decoded>
+  Result<Decoded> finish(std::string_view what, Decoded decoded) const {
+    BRAID_TRY(finish(what));
+    return decoded;
   }
 
  private:

@@ -34,9 +34,24 @@ void put_id(std::string& out, std::string_view id) {
   out.push_back(kTerminator);
 }
 
-void put_table(std::string& out, TableId table, BranchIncarnation branch) {
-  base::put_big_endian(out, table.value);
-  base::put_big_endian(out, branch.value);
+/// The position that ends a versioned key.
+struct Inverted {
+  Position position;
+};
+
+void put_part(std::string& out, std::uint32_t number) { base::put_big_endian(out, number); }
+void put_part(std::string& out, std::uint64_t number) { base::put_big_endian(out, number); }
+void put_part(std::string& out, TableId table) { put_part(out, table.value); }
+void put_part(std::string& out, BranchIncarnation branch) { put_part(out, branch.value); }
+void put_part(std::string& out, Inverted last) { put_part(out, ~last.position.value); }
+void put_part(std::string& out, std::string_view id) { put_id(out, id); }
+void put_part(std::string& out, const std::array<std::uint8_t, 16>& bytes) {
+  out.append(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+}
+
+std::string with_parts(std::string key, const auto&... parts) {
+  (put_part(key, parts), ...);
+  return key;
 }
 
 KeyFamily family_of(Direction direction) {
@@ -85,76 +100,48 @@ Result<Applied> decode_applied_value(std::string_view value) {
 std::string branch_prefix() { return begin_key(KeyFamily::branch, 1); }
 
 std::string branch_key(BranchIncarnation branch) {
-  std::string key = begin_key(KeyFamily::branch, 9);
-  base::put_big_endian(key, branch.value);
-  return key;
+  return with_parts(begin_key(KeyFamily::branch, 9), branch);
 }
 
 Result<BranchIncarnation> decode_branch_key(std::string_view key) {
-  KeyReader reader(key);
-  reader.family(KeyFamily::branch);
-  const BranchIncarnation branch{reader.u64()};
-  BRAID_TRY(reader.finish("a branch key"));
-  return branch;
+  KeyReader reader(key, KeyFamily::branch);
+  return reader.finish("a branch key", reader.branch());
 }
 
 std::string pin_prefix() { return begin_key(KeyFamily::pin, 1); }
 
 std::string pin_key(const PinKey& pin) {
-  std::string key = begin_key(KeyFamily::pin, 29);
-  put_table(key, pin.table, pin.branch);
-  base::put_big_endian(key, pin.position.value);
-  base::put_big_endian(key, pin.ordinal);
-  return key;
+  return with_parts(begin_key(KeyFamily::pin, 29), pin.table, pin.branch, pin.position.value,
+                    pin.ordinal);
 }
 
 Result<PinKey> decode_pin_key(std::string_view key) {
-  KeyReader reader(key);
-  reader.family(KeyFamily::pin);
-  PinKey pin;
-  pin.table = TableId{reader.u64()};
-  pin.branch = BranchIncarnation{reader.u64()};
-  pin.position = Position{reader.u64()};
-  pin.ordinal = reader.u32();
-  BRAID_TRY(reader.finish("a pin key"));
-  return pin;
+  KeyReader reader(key, KeyFamily::pin);
+  return reader.finish(
+      "a pin key", PinKey{reader.table(), reader.branch(), Position{reader.u64()}, reader.u32()});
 }
 
 std::string fold_prefix() { return begin_key(KeyFamily::fold, 1); }
 
 std::string fold_key(const FoldKey& fold) {
-  std::string key = begin_key(KeyFamily::fold, 25);
-  put_table(key, fold.table, fold.branch);
-  base::put_big_endian(key, fold.up_to.value);
-  return key;
+  return with_parts(begin_key(KeyFamily::fold, 25), fold.table, fold.branch, fold.up_to.value);
 }
 
 Result<FoldKey> decode_fold_key(std::string_view key) {
-  KeyReader reader(key);
-  reader.family(KeyFamily::fold);
-  FoldKey fold;
-  fold.table = TableId{reader.u64()};
-  fold.branch = BranchIncarnation{reader.u64()};
-  fold.up_to = Position{reader.u64()};
-  BRAID_TRY(reader.finish("a fold key"));
-  return fold;
+  KeyReader reader(key, KeyFamily::fold);
+  return reader.finish("a fold key",
+                       FoldKey{reader.table(), reader.branch(), Position{reader.u64()}});
 }
 
 namespace {
 
 std::string operation_key(KeyFamily family, const Ulid& operation) {
-  std::string key = begin_key(family, 17);
-  key.append(reinterpret_cast<const char*>(operation.bytes.data()), operation.bytes.size());
-  return key;
+  return with_parts(begin_key(family, 17), operation.bytes);
 }
 
 Result<Ulid> decode_operation_key(KeyFamily family, std::string_view key) {
-  KeyReader reader(key);
-  reader.family(family);
-  Ulid operation;
-  operation.bytes = reader.array<decltype(operation.bytes)>();
-  BRAID_TRY(reader.finish("a key of a staged write"));
-  return operation;
+  KeyReader reader(key, family);
+  return reader.finish("a key of a staged write", Ulid{reader.array<decltype(Ulid::bytes)>()});
 }
 
 }  // namespace
@@ -182,34 +169,23 @@ Result<Ulid> decode_recovery_key(std::string_view key) {
 std::string commit_prefix() { return begin_key(KeyFamily::commit, 1); }
 
 std::string commit_key(const CommitId& commit) {
-  std::string key = begin_key(KeyFamily::commit, 17);
-  key.append(reinterpret_cast<const char*>(commit.ulid.bytes.data()), commit.ulid.bytes.size());
-  return key;
+  return with_parts(begin_key(KeyFamily::commit, 17), commit.ulid.bytes);
 }
 
 Result<CommitId> decode_commit_key(std::string_view key) {
-  KeyReader reader(key);
-  reader.family(KeyFamily::commit);
-  CommitId commit;
-  commit.ulid.bytes = reader.array<decltype(Ulid::bytes)>();
-  BRAID_TRY(reader.finish("a commit key"));
-  return commit;
+  KeyReader reader(key, KeyFamily::commit);
+  return reader.finish("a commit key", CommitId{Ulid{reader.array<decltype(Ulid::bytes)>()}});
 }
 
 std::string idempotency_prefix() { return begin_key(KeyFamily::idempotency, 1); }
 
 std::string idempotency_key(const BatchIdPrefix& batch) {
-  std::string key = begin_key(KeyFamily::idempotency, 17);
-  key.append(reinterpret_cast<const char*>(batch.data()), batch.size());
-  return key;
+  return with_parts(begin_key(KeyFamily::idempotency, 17), batch);
 }
 
 Result<BatchIdPrefix> decode_idempotency_key(std::string_view key) {
-  KeyReader reader(key);
-  reader.family(KeyFamily::idempotency);
-  const auto batch = reader.array<BatchIdPrefix>();
-  BRAID_TRY(reader.finish("an idempotency key"));
-  return batch;
+  KeyReader reader(key, KeyFamily::idempotency);
+  return reader.finish("an idempotency key", reader.array<BatchIdPrefix>());
 }
 
 std::string position_value(Position position) {
@@ -226,23 +202,16 @@ Result<Position> decode_position_value(std::string_view value) {
 }
 
 std::string row_prefix(TableId table, BranchIncarnation branch) {
-  std::string key = begin_key(KeyFamily::row, 17);
-  put_table(key, table, branch);
-  return key;
+  return with_parts(begin_key(KeyFamily::row, 17), table, branch);
 }
 
 std::string row_version_prefix(TableId table, BranchIncarnation branch, std::string_view id) {
-  std::string key = begin_key(KeyFamily::row, 27 + id.size());
-  put_table(key, table, branch);
-  put_id(key, id);
-  return key;
+  return with_parts(begin_key(KeyFamily::row, 27 + id.size()), table, branch, id);
 }
 
 std::string row_key(TableId table, BranchIncarnation branch, std::string_view id,
                     Position position) {
-  std::string key = row_version_prefix(table, branch, id);
-  base::put_big_endian(key, ~position.value);
-  return key;
+  return with_parts(row_version_prefix(table, branch, id), Inverted{position});
 }
 
 std::optional<std::pair<TableId, BranchIncarnation>> table_of_row_key(std::string_view key) {
@@ -263,97 +232,55 @@ std::optional<std::pair<TableId, BranchIncarnation>> table_of_versioned_key(std:
 }
 
 Result<RowKey> decode_row_key(std::string_view key) {
-  KeyReader reader(key);
-  RowKey out;
-  reader.family(KeyFamily::row);
-  out.table = TableId{reader.u64()};
-  out.branch = BranchIncarnation{reader.u64()};
-  out.id = reader.id();
-  out.position = reader.position();
-  BRAID_TRY(reader.finish("a row key"));
-  return out;
+  KeyReader reader(key, KeyFamily::row);
+  return reader.finish("a row key",
+                       RowKey{reader.table(), reader.branch(), reader.id(), reader.position()});
 }
 
 std::string mark_prefix(TableId table, BranchIncarnation branch) {
-  std::string key = begin_key(KeyFamily::mark, 34);
-  put_table(key, table, branch);
-  return key;
+  return with_parts(begin_key(KeyFamily::mark, 34), table, branch);
 }
 
 Result<MarkKey> decode_mark_key(std::string_view key) {
-  KeyReader reader(key);
-  MarkKey out;
-  reader.family(KeyFamily::mark);
-  out.table = TableId{reader.u64()};
-  out.branch = BranchIncarnation{reader.u64()};
-  out.kind = reader.array<std::array<std::uint8_t, 1>>().front();
-  out.row = reader.u64();
-  out.position = reader.position();
-  BRAID_TRY(reader.finish("a mark key"));
-  return out;
+  KeyReader reader(key, KeyFamily::mark);
+  return reader.finish("a mark key", MarkKey{reader.table(), reader.branch(),
+                                             reader.array<std::array<std::uint8_t, 1>>().front(),
+                                             reader.u64(), reader.position()});
 }
 
 std::string unique_prefix(TableId table, BranchIncarnation branch, std::uint32_t constraint) {
-  std::string key = begin_key(KeyFamily::unique, 21);
-  put_table(key, table, branch);
-  base::put_big_endian(key, constraint);
-  return key;
+  return with_parts(begin_key(KeyFamily::unique, 21), table, branch, constraint);
 }
 
 std::string unique_version_prefix(TableId table, BranchIncarnation branch, std::uint32_t constraint,
                                   std::string_view tuple) {
-  std::string key = unique_prefix(table, branch, constraint);
-  put_id(key, tuple);
-  return key;
+  return with_parts(unique_prefix(table, branch, constraint), tuple);
 }
 
 std::string unique_key(TableId table, BranchIncarnation branch, std::uint32_t constraint,
                        std::string_view tuple, Position position) {
-  std::string key = unique_version_prefix(table, branch, constraint, tuple);
-  base::put_big_endian(key, ~position.value);
-  return key;
+  return with_parts(unique_version_prefix(table, branch, constraint, tuple), Inverted{position});
 }
 
 Result<UniqueKey> decode_unique_key(std::string_view key) {
-  KeyReader reader(key);
-  UniqueKey out;
-  reader.family(KeyFamily::unique);
-  out.table = TableId{reader.u64()};
-  out.branch = BranchIncarnation{reader.u64()};
-  out.constraint = reader.u32();
-  out.tuple = reader.id();
-  out.position = reader.position();
-  BRAID_TRY(reader.finish("a unique key"));
-  return out;
+  KeyReader reader(key, KeyFamily::unique);
+  return reader.finish("a unique key", UniqueKey{reader.table(), reader.branch(), reader.u32(),
+                                                 reader.id(), reader.position()});
 }
 
 std::string index_prefix(TableId table, BranchIncarnation branch, std::uint64_t index) {
-  std::string key = begin_key(KeyFamily::index, 96);
-  put_table(key, table, branch);
-  base::put_big_endian(key, index);
-  return key;
+  return with_parts(begin_key(KeyFamily::index, 96), table, branch, index);
 }
 
 std::string index_key(const IndexKey& entry) {
-  std::string key = index_prefix(entry.table, entry.branch, entry.index);
-  put_id(key, entry.values);
-  put_id(key, entry.id);
-  base::put_big_endian(key, ~entry.position.value);
-  return key;
+  return with_parts(index_prefix(entry.table, entry.branch, entry.index), entry.values, entry.id,
+                    Inverted{entry.position});
 }
 
 Result<IndexKey> decode_index_key(std::string_view key) {
-  KeyReader reader(key);
-  IndexKey out;
-  reader.family(KeyFamily::index);
-  out.table = TableId{reader.u64()};
-  out.branch = BranchIncarnation{reader.u64()};
-  out.index = reader.u64();
-  out.values = reader.id();
-  out.id = reader.id();
-  out.position = reader.position();
-  BRAID_TRY(reader.finish("an index key"));
-  return out;
+  KeyReader reader(key, KeyFamily::index);
+  return reader.finish("an index key", IndexKey{reader.table(), reader.branch(), reader.u64(),
+                                                reader.id(), reader.id(), reader.position()});
 }
 
 std::string with_id(std::string prefix, std::string_view id) {
@@ -362,16 +289,12 @@ std::string with_id(std::string prefix, std::string_view id) {
 }
 
 std::string adjacency_prefix(Direction direction, TableId edge_table, BranchIncarnation branch) {
-  std::string key = begin_key(family_of(direction), 17);
-  put_table(key, edge_table, branch);
-  return key;
+  return with_parts(begin_key(family_of(direction), 17), edge_table, branch);
 }
 
 std::string adjacency_endpoint_prefix(Direction direction, TableId edge_table,
                                       BranchIncarnation branch, std::string_view endpoint) {
-  std::string key = adjacency_prefix(direction, edge_table, branch);
-  put_id(key, endpoint);
-  return key;
+  return with_parts(adjacency_prefix(direction, edge_table, branch), endpoint);
 }
 
 std::optional<std::string_view> endpoint_prefix_of(std::string_view key) {
@@ -388,61 +311,41 @@ std::optional<std::string_view> endpoint_prefix_of(std::string_view key) {
 
 std::string adjacency_version_prefix(Direction direction, TableId edge_table,
                                      BranchIncarnation branch, EdgeEndsView ends) {
-  std::string key = adjacency_endpoint_prefix(direction, edge_table, branch, ends.endpoint);
-  put_id(key, ends.edge);
-  return key;
+  return with_parts(adjacency_endpoint_prefix(direction, edge_table, branch, ends.endpoint),
+                    ends.edge);
 }
 
 std::string adjacency_key(Direction direction, TableId edge_table, BranchIncarnation branch,
                           EdgeEndsView ends, Position position) {
-  std::string key = adjacency_version_prefix(direction, edge_table, branch, ends);
-  base::put_big_endian(key, ~position.value);
-  return key;
+  return with_parts(adjacency_version_prefix(direction, edge_table, branch, ends),
+                    Inverted{position});
 }
 
 Result<AdjacencyKey> decode_adjacency_key(std::string_view key) {
-  KeyReader reader(key);
-  AdjacencyKey out;
   const bool in = !key.empty() && key.front() == static_cast<char>(KeyFamily::in_adjacency);
-  out.direction = in ? Direction::kIn : Direction::kOut;
-  reader.family(family_of(out.direction));
-  out.edge_table = TableId{reader.u64()};
-  out.branch = BranchIncarnation{reader.u64()};
-  out.endpoint = reader.id();
-  out.edge = reader.id();
-  out.position = reader.position();
-  BRAID_TRY(reader.finish("an adjacency key"));
-  return out;
+  const Direction direction = in ? Direction::kIn : Direction::kOut;
+  KeyReader reader(key, family_of(direction));
+  return reader.finish("an adjacency key",
+                       AdjacencyKey{direction, reader.table(), reader.branch(), reader.id(),
+                                    reader.id(), reader.position()});
 }
 
 std::string catalog_prefix() { return begin_key(KeyFamily::catalog, 9); }
 
-std::string catalog_key(Position position) {
-  std::string key = catalog_prefix();
-  base::put_big_endian(key, position.value);
-  return key;
-}
+std::string catalog_key(Position position) { return with_parts(catalog_prefix(), position.value); }
 
 Result<Position> decode_catalog_key(std::string_view key) {
-  KeyReader reader(key);
-  reader.family(KeyFamily::catalog);
-  const Position position{reader.u64()};
-  BRAID_TRY(reader.finish("a catalog key"));
-  return position;
+  KeyReader reader(key, KeyFamily::catalog);
+  return reader.finish("a catalog key", Position{reader.u64()});
 }
 
 std::string domain_prefix(std::string_view domain) {
-  std::string key = begin_key(KeyFamily::domain_entry, 64);
-  put_id(key, domain);
-  return key;
+  return with_parts(begin_key(KeyFamily::domain_entry, 64), domain);
 }
 
 std::string domain_version_prefix(std::string_view domain, std::string_view scope,
                                   std::string_view key) {
-  std::string out = domain_prefix(domain);
-  put_id(out, scope);
-  put_id(out, key);
-  return out;
+  return with_parts(domain_prefix(domain), scope, key);
 }
 
 std::string domain_entry_prefix(std::string_view domain, std::string_view scope,
@@ -453,68 +356,42 @@ std::string domain_entry_prefix(std::string_view domain, std::string_view scope,
 }
 
 Result<DomainEntryKey> decode_domain_entry_key(std::string_view key) {
-  KeyReader reader(key);
-  DomainEntryKey out;
-  reader.family(KeyFamily::domain_entry);
-  out.domain = reader.id();
-  out.scope = reader.id();
-  out.key = reader.id();
-  out.position = reader.position();
-  BRAID_TRY(reader.finish("a domain entry key"));
-  return out;
+  KeyReader reader(key, KeyFamily::domain_entry);
+  return reader.finish("a domain entry key",
+                       DomainEntryKey{reader.id(), reader.id(), reader.id(), reader.position()});
 }
 
 std::string domain_head_prefix() { return begin_key(KeyFamily::domain_head, 16); }
 
 std::string domain_head_key(std::string_view domain) {
-  std::string key = domain_head_prefix();
-  put_id(key, domain);
-  return key;
+  return with_parts(domain_head_prefix(), domain);
 }
 
 Result<std::string> decode_domain_head_key(std::string_view key) {
-  KeyReader reader(key);
-  reader.family(KeyFamily::domain_head);
-  std::string domain = reader.id();
-  BRAID_TRY(reader.finish("a domain head key"));
-  return domain;
+  KeyReader reader(key, KeyFamily::domain_head);
+  return reader.finish("a domain head key", reader.id());
 }
 
 std::string scope_head_key(std::string_view domain, std::string_view scope) {
-  std::string key = begin_key(KeyFamily::scope_head, 32);
-  put_id(key, domain);
-  put_id(key, scope);
-  return key;
+  return with_parts(begin_key(KeyFamily::scope_head, 32), domain, scope);
 }
 
 std::string event_prefix(const EventStream& stream) {
-  std::string key = begin_key(KeyFamily::event, 32);
-  put_id(key, stream.domain);
-  base::put_big_endian(key, stream.branch.value);
-  return key;
+  return with_parts(begin_key(KeyFamily::event, 32), stream.domain, stream.branch);
 }
 
 std::string event_key(const EventStream& stream, Sequence sequence) {
-  std::string key = event_prefix(stream);
-  base::put_big_endian(key, sequence.value);
-  return key;
+  return with_parts(event_prefix(stream), sequence.value);
 }
 
 Result<Sequence> decode_event_key(std::string_view key) {
-  KeyReader reader(key);
-  reader.family(KeyFamily::event);
+  KeyReader reader(key, KeyFamily::event);
   reader.skip_id();
-  reader.u64();  // the branch
-  const Sequence sequence{reader.u64()};
-  BRAID_TRY(reader.finish("an event key"));
-  return sequence;
+  reader.branch();
+  return reader.finish("an event key", Sequence{reader.u64()});
 }
 
-std::string version_suffix(Position at) {
-  std::string suffix;
-  base::put_big_endian(suffix, ~at.value);
-  return suffix;
-}
+std::string version_suffix(Position at) { return with_parts({}, Inverted{at}); }
 
 Position position_of_suffix(std::string_view suffix) {
   BRAID_ASSERT(suffix.size() == kVersionSuffixBytes);
