@@ -10,6 +10,7 @@
 #include "formats/input/tabular/mapping/header.h"
 #include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/value_rows.h"
+#include "formats/input/tabular/wrapped_chunks.h"
 
 namespace braid::tabular {
 namespace {
@@ -33,18 +34,16 @@ Error option_without_effect(const std::string& option, const std::string& file) 
 
 }  // namespace
 
-class OptionUse::WatchedTable final : public TableSource {
+class OptionUse::WatchedTable final : public WrappedTable {
  public:
   WatchedTable(std::unique_ptr<TableSource> table, std::string file, std::vector<Option> options,
                OptionUse& owner)
-      : table_(std::move(table)),
+      : WrappedTable(std::move(table)),
         file_(std::move(file)),
         options_(std::move(options)),
         owner_(owner) {}
 
-  Result<std::unique_ptr<Chunk>> next() override {
-    BRAID_ASSIGN(std::unique_ptr<Chunk> chunk, table_->next());
-    if (chunk == nullptr) return chunk;
+  std::unique_ptr<Chunk> wrap(std::unique_ptr<Chunk> chunk) override {
     for (const Option& option : options_) {
       Use& use = owner_.uses_[option];
       if (use.is_used || chunk->columns().empty()) continue;
@@ -55,8 +54,6 @@ class OptionUse::WatchedTable final : public TableSource {
     if (!chunk->is_json()) options_.clear();
     return chunk;
   }
-  std::string header() const override { return table_->header(); }
-  char delimiter() const override { return table_->delimiter(); }
 
  private:
   Error missing_column(const Option& option, const Columns& columns) const {
@@ -72,7 +69,6 @@ class OptionUse::WatchedTable final : public TableSource {
         .with("remedy", "correct the name, or remove the option");
   }
 
-  std::unique_ptr<TableSource> table_;
   std::string file_;
   std::vector<Option> options_;
   OptionUse& owner_;

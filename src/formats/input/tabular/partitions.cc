@@ -12,6 +12,7 @@
 #include "formats/input/tabular/csv/spelling.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/wrapped_chunks.h"
 
 namespace braid::tabular {
 namespace {
@@ -40,34 +41,31 @@ void drop_stored_partitions(const Columns& columns, std::vector<Partition>& part
   }
 }
 
-class PartitionChunk final : public Chunk {
+class PartitionChunk final : public WrappedChunk {
  public:
   PartitionChunk(std::unique_ptr<Chunk> chunk, std::vector<Partition> partitions,
                  const ValueOptions& values, char delimiter)
-      : chunk_(std::move(chunk)),
+      : WrappedChunk(std::move(chunk)),
         partitions_(std::move(partitions)),
         values_(values),
         delimiter_(delimiter) {}
 
-  const Columns& columns() override {
-    if (!columns_.empty()) return columns_;
-    columns_ = chunk_->columns();
-    drop_stored_partitions(columns_, partitions_);
+  void adjust(Columns& all) override {
+    drop_stored_partitions(all, partitions_);
     const bool is_headerless =
-        delimiter_ != 0 && std::all_of(columns_.begin(), columns_.end(),
+        delimiter_ != 0 && std::all_of(all.begin(), all.end(),
                                        [](const Column& column) { return column.name.empty(); });
     for (const Partition& partition : partitions_) {
-      columns_.push_back(
+      all.push_back(
           {.name = is_headerless ? "" : partition.column, .values = values_, .is_partition = true});
-      columns_.back().values.decimal_mark = '.';
+      all.back().values.decimal_mark = '.';
     }
-    return columns_;
   }
 
   Result<bool> next(Row& row) override {
     columns();
-    row.cells.resize(chunk_->columns().size());
-    BRAID_ASSIGN(const bool has_row, chunk_->next(row));
+    row.cells.resize(inner().columns().size());
+    BRAID_ASSIGN(const bool has_row, inner().next(row));
     if (!has_row) return false;
     for (const Partition& partition : partitions_)
       row.cells.push_back({.kind = partition.value.empty() ? Cell::Kind::kNull : Cell::Kind::kText,
@@ -78,7 +76,7 @@ class PartitionChunk final : public Chunk {
   std::string text_of(const Row& row) override {
     Row stored = row;
     stored.cells.resize(row.cells.size() - partitions_.size());
-    std::string text = chunk_->text_of(stored);
+    std::string text = inner().text_of(stored);
     for (const Partition& partition : partitions_) {
       if (delimiter_ != 0) {
         append_quoted_field(text, delimiter_, partition.value);
@@ -88,9 +86,6 @@ class PartitionChunk final : public Chunk {
     }
     return text;
   }
-
-  bool rewind() override { return chunk_->rewind(); }
-  bool is_json() const override { return chunk_->is_json(); }
 
  private:
   static std::string json_member(const Partition& partition) {
@@ -103,39 +98,34 @@ class PartitionChunk final : public Chunk {
     return text;
   }
 
-  std::unique_ptr<Chunk> chunk_;
   std::vector<Partition> partitions_;
   const ValueOptions& values_;
   char delimiter_;
-  Columns columns_;
 };
 
-class PartitionSource final : public TableSource {
+class PartitionSource final : public WrappedTable {
  public:
   PartitionSource(std::unique_ptr<TableSource> table, std::vector<Partition> partitions,
                   ValueOptions values)
-      : table_(std::move(table)), partitions_(std::move(partitions)), values_(std::move(values)) {}
+      : WrappedTable(std::move(table)),
+        partitions_(std::move(partitions)),
+        values_(std::move(values)) {}
 
-  Result<std::unique_ptr<Chunk>> next() override {
-    BRAID_ASSIGN(std::unique_ptr<Chunk> chunk, table_->next());
-    if (chunk == nullptr) return chunk;
+  std::unique_ptr<Chunk> wrap(std::unique_ptr<Chunk> chunk) override {
     if (delimiter() != 0) drop_stored_partitions(chunk->columns(), partitions_);  // for header()
-    return std::unique_ptr<Chunk>(
-        std::make_unique<PartitionChunk>(std::move(chunk), partitions_, values_, delimiter()));
+    return std::make_unique<PartitionChunk>(std::move(chunk), partitions_, values_, delimiter());
   }
 
   std::string header() const override {
-    std::string text = table_->header();
+    std::string text = WrappedTable::header();
     if (text.empty() || text.substr(text.rfind('\n') + 1).starts_with(csv::kSpellingLinePrefix))
       return text;
     for (const Partition& partition : partitions_)
       append_quoted_field(text, delimiter(), partition.column);
     return text;
   }
-  char delimiter() const override { return table_->delimiter(); }
 
  private:
-  std::unique_ptr<TableSource> table_;
   std::vector<Partition> partitions_;
   ValueOptions values_;
 };

@@ -4,28 +4,28 @@
 namespace braid::tabular {
 namespace {
 
-class WrappingSource final : public TableSource {
+class WrappingSource final : public WrappedTable {
  public:
   WrappingSource(std::unique_ptr<TableSource> table, std::function<ChunkWrapper(Chunk&)> choose)
-      : table_(std::move(table)), choose_(std::move(choose)) {}
+      : WrappedTable(std::move(table)), choose_(std::move(choose)) {}
 
-  Result<std::unique_ptr<Chunk>> next() override {
-    BRAID_ASSIGN(std::unique_ptr<Chunk> chunk, table_->next());
-    if (chunk == nullptr) return chunk;
+  std::unique_ptr<Chunk> wrap(std::unique_ptr<Chunk> chunk) override {
     if (choose_) wrap_ = std::exchange(choose_, nullptr)(*chunk);
     if (wrap_) return wrap_(std::move(chunk));
     return chunk;
   }
-  std::string header() const override { return table_->header(); }
-  char delimiter() const override { return table_->delimiter(); }
 
  private:
-  std::unique_ptr<TableSource> table_;
   std::function<ChunkWrapper(Chunk&)> choose_;
   ChunkWrapper wrap_;
 };
 
 }  // namespace
+
+Result<std::unique_ptr<Chunk>> WrappedTable::next() {
+  BRAID_ASSIGN(std::unique_ptr<Chunk> chunk, table_->next());
+  return chunk == nullptr ? nullptr : wrap(std::move(chunk));
+}
 
 const Columns& WrappedChunk::columns() {
   if (!columns_.empty()) return columns_;

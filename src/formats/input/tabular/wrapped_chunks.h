@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Changes the columns or cells of a table, if its first chunk shows that they need it.
+// Changes the columns or cells of a table.
 // Layer: input.
 // Threads: as for TableSource.
 #pragma once
@@ -32,6 +32,21 @@ class WrappedChunk : public Chunk {
  private:
   std::unique_ptr<Chunk> chunk_;
   Columns columns_;
+};
+
+/// Passes on the chunks of another table.
+class WrappedTable : public TableSource {
+ public:
+  explicit WrappedTable(std::unique_ptr<TableSource> table) : table_(std::move(table)) {}
+
+  Result<std::unique_ptr<Chunk>> next() final;
+  std::string header() const override { return table_->header(); }
+  char delimiter() const final { return table_->delimiter(); }
+
+ private:
+  virtual std::unique_ptr<Chunk> wrap(std::unique_ptr<Chunk> chunk) = 0;
+
+  std::unique_ptr<TableSource> table_;
 };
 
 using ChunkWrapper = std::function<std::unique_ptr<Chunk>(std::unique_ptr<Chunk>)>;
