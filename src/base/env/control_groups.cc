@@ -36,8 +36,7 @@ bool names_controller(std::string_view controllers, std::string_view wanted) {
 
 /// Version 2 writes "max" for no limit, and version 1 a number near 2^63, or -1.
 std::uint64_t group_limit_in(std::string_view text) {
-  std::uint64_t bytes = 0;
-  std::from_chars(text.data(), text.data() + text.size(), bytes);
+  const auto bytes = base::leading_number<std::uint64_t>(text);
   return bytes > 0 && bytes < (std::uint64_t{1} << 62) ? bytes : kNoGroupLimit;
 }
 

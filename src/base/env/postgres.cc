@@ -127,8 +127,7 @@ std::vector<std::string> strings_for_hosts(ConnectionParameters parameters) {
 /// As in libpq, the least `connect_timeout` is 2 seconds, and 0 sets no limit.
 std::uint32_t host_timeout_ms(const std::string& connect_timeout) {
   if (connect_timeout.empty()) return kHostTimeoutMs;
-  std::uint16_t seconds = 0;
-  std::from_chars(connect_timeout.data(), connect_timeout.data() + connect_timeout.size(), seconds);
+  const auto seconds = base::leading_number<std::uint16_t>(connect_timeout);
   return seconds == 0 ? UINT32_MAX : std::max(kHostTimeoutMs, std::uint32_t{seconds} * 1000);
 }
 

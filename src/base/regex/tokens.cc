@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 
 namespace braid::regex {
@@ -48,11 +49,7 @@ Token::Kind Tokens::read(Token& token) {
   return kClass;
 }
 
-bool Tokens::accept(std::string_view text) {
-  if (!rest_.starts_with(text)) return false;
-  rest_.remove_prefix(text.size());
-  return true;
-}
+bool Tokens::accept(std::string_view text) { return base::take_prefix(rest_, text); }
 
 bool Tokens::accept_any(std::string_view bytes) {
   if (rest_.empty() || bytes.find(rest_[0]) == std::string_view::npos) return false;

@@ -147,4 +147,18 @@ std::optional<Number> parse_number(std::string_view text, Base... base) {
   return number;
 }
 
+/// The number with which the text begins; `otherwise` if there is none in the type's range.
+template <class Number>
+Number leading_number(std::string_view text, Number otherwise = 0) {
+  std::from_chars(text.data(), text.data() + text.size(), otherwise);
+  return otherwise;
+}
+
+/// Removes the prefix if the text has it, and returns whether it did.
+constexpr bool take_prefix(std::string_view& text, std::string_view prefix) {
+  if (!text.starts_with(prefix)) return false;
+  text.remove_prefix(prefix.size());
+  return true;
+}
+
 }  // namespace braid::base

@@ -26,6 +26,19 @@ TEST(Ascii, TrimmingKeepsInnerSpaces) {
   EXPECT_EQ(trim_blanks("\t a b\n "), "a b\n");
 }
 
+TEST(Ascii, LeadingNumberIgnoresTheRestAndFallsBack) {
+  EXPECT_EQ(leading_number<int>("012.image"), 12);
+  EXPECT_EQ(leading_number<int>("max"), 0);
+  EXPECT_EQ(leading_number<unsigned char>("256", 7), 7);
+}
+
+TEST(Ascii, PrefixIsTakenOnlyIfItIsThere) {
+  std::string_view text = "abc";
+  EXPECT_FALSE(take_prefix(text, "b"));
+  EXPECT_TRUE(take_prefix(text, "ab"));
+  EXPECT_EQ(text, "c");
+}
+
 TEST(Ascii, SplittingKeepsEmptyParts) {
   EXPECT_EQ(split_at(",a,,bc,", ','), (std::vector<std::string_view>{"", "a", "", "bc", ""}));
   EXPECT_EQ(split_at("", ',').size(), 1U);

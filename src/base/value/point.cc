@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/util/ascii.h"
 #include "base/value/document.h"
 
 namespace braid::columnar {
@@ -18,9 +19,7 @@ class PointScanner {
 
   bool take(std::string_view word) {
     skip_spaces();
-    if (!rest_.starts_with(word)) return false;
-    rest_.remove_prefix(word.size());
-    return true;
+    return base::take_prefix(rest_, word);
   }
   template <class Number>
   bool take_number(Number& out) {

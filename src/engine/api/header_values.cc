@@ -2,7 +2,6 @@
 #include "engine/api/header_values.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/util/ascii.h"
 #include "base/util/percent.h"
@@ -29,8 +28,7 @@ std::string_view preferred_media(const std::string* accept,
     const auto offer = std::find(offers.begin(), offers.end(), bare_media_type(entry));
     double weight = 1;
     for (const std::string_view part : split_trimmed(entry, ';')) {
-      if (part.starts_with("q="))
-        std::from_chars(part.data() + 2, part.data() + part.size(), weight);
+      if (part.starts_with("q=")) weight = base::leading_number(part.substr(2), weight);
     }
     if (offer != offers.end() && weight > best_weight) {
       best = *offer;

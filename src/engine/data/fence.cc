@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "braid/fence.h"
 
-#include <charconv>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/fields.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
@@ -17,9 +17,7 @@ namespace braid {
 namespace {
 
 Fence public_fence(const manifest::StoredFence& stored) {
-  Fence fence{stored.epoch};
-  std::from_chars(stored.token.data(), stored.token.data() + stored.token.size(), fence.token);
-  return fence;
+  return {stored.epoch, base::leading_number<decltype(Fence::token)>(stored.token)};
 }
 
 Status add_scope_fence(const state::StateView& view, std::string_view key,

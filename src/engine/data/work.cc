@@ -2,7 +2,6 @@
 #include "braid/work.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <numeric>
 #include <set>
@@ -124,10 +123,7 @@ Result<std::set<std::string>> proposed_branches(const Graph& graph, const std::s
 Result<bool> is_dead_attempt(std::string_view branch, bool is_proposed, std::string_view tenant,
                              const commit::DecideContext& at) {
   const auto number_after = [&](char separator) {
-    std::uint64_t value = 0;
-    std::from_chars(branch.data() + (branch.rfind(separator) + 1), branch.data() + branch.size(),
-                    value);
-    return value;
+    return base::leading_number<std::uint64_t>(branch.substr(branch.rfind(separator) + 1));
   };
   const std::uint64_t number = number_after('/');
   const std::uint64_t epoch = number_after('-');

@@ -19,25 +19,6 @@ constexpr std::string_view kSpace = " \t\r\n";
 constexpr std::size_t kShownMax = 80;
 constexpr std::size_t kUnclosedLineBytesMax = std::size_t{64} << 10U;
 
-/// How long a character is by its first byte; at least 1.
-std::size_t character_size(char c) {
-  const auto byte = static_cast<unsigned char>(c);
-  if (byte < 0x80) return 1;
-  if (byte < 0xE0) return 2;
-  return byte < 0xF0 ? 3 : 4;
-}
-
-/// Where `text` stops being UTF-8, or its size.
-std::size_t utf8_end(std::string_view text) {
-  std::size_t at = 0;
-  while (at < text.size()) {
-    const std::size_t size = std::min(character_size(text[at]), text.size() - at);
-    if (!simdjson::validate_utf8(text.data() + at, size)) break;
-    at += size;
-  }
-  return at;
-}
-
 /// The beginning of `text`, up to the end of its line.
 std::string shown(std::string_view text) {
   const std::size_t end = base::find_line_end(text);
@@ -149,7 +130,7 @@ Result<bool> JsonlReader::read(LoadRow& row) {
   BRAID_ASSIGN(const std::string_view text, frame_record(row));
   record_ = text;
   if (!simdjson::validate_utf8(text.data(), text.size())) {
-    const std::size_t at = utf8_end(text);
+    const std::size_t at = base::utf8_end(text);
     const auto fault = parser_.parse(text.substr(0, at), row);
     BRAID_ASSERT(fault.has_value());  // a record that is cut is none
     if (fault->at < at) return fault_error(text, *fault);
@@ -312,7 +293,7 @@ Error JsonlReader::unframed(columnar::JsonFrame::Outcome outcome, std::size_t at
   }
   const bool ends = outcome == columnar::JsonFrame::Outcome::unfinished;
   const std::string_view whole = window().substr(0, ends ? at : at + 1);
-  const std::string_view text = whole.substr(0, utf8_end(whole));
+  const std::string_view text = whole.substr(0, base::utf8_end(whole));
   const auto fault = parser_.parse(text, row);
   BRAID_ASSERT(fault.has_value());  // a record that is cut is none
   if (outcome == columnar::JsonFrame::Outcome::too_deep) {

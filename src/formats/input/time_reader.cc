@@ -151,8 +151,7 @@ Refused read_time_number(std::string_view whole, std::string_view fraction, Scal
   }
   if (digits && digits->year >= 1800 && digits->year < 2200)
     return read_written_time(*digits, kind, context, out);
-  std::int64_t ms = 0;
-  std::from_chars(whole.data(), whole.data() + whole.size(), ms);
+  const auto ms = base::leading_number<std::int64_t>(whole);
   if (is_integer && is_plausible_ms(ms)) return store_time({ms}, false, kind, context, out);
   return Refusal{
       .message = "found a number, which may be a Unix time or a spreadsheet's serial date",

@@ -2,10 +2,10 @@
 #include "server/policy/cedar_engine.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "formats/json/json.h"
 
@@ -19,9 +19,7 @@ using json::member, json::objects_in, json::text_in, json::value_in;
 std::size_t number_in(const Value& value) {
   const std::string json = json::to_text(value);
   const std::size_t first = std::min(json.find_first_of("0123456789"), json.size());
-  std::size_t number = 0;
-  std::from_chars(json.data() + first, json.data() + json.size(), number);
-  return number;
+  return base::leading_number<std::size_t>(std::string_view(json).substr(first));
 }
 
 Error cedar_error(const Value::Object& error, std::string_view policies) {

@@ -2,10 +2,10 @@
 #include "storage/archive/archived_log.h"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <vector>
 
+#include "base/util/ascii.h"
 #include "storage/archive/packing.h"
 #include "storage/state/registry.h"
 
@@ -51,8 +51,7 @@ Status ArchivedLog::find_newest() const {
   const Position truncated{live_->first().value - 1};
   std::set<Position, std::greater<>> candidates{truncated};
   for (const std::string& name : names) {
-    Position position;
-    std::from_chars(name.data(), name.data() + name.size(), position.value);
+    const Position position{base::leading_number<std::uint64_t>(name)};
     if (name.ends_with(".image") && position > truncated && position < tail().last)
       candidates.insert(position);
   }

@@ -2,9 +2,10 @@
 #include "storage/archive/packing.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 #include <vector>
+
+#include "base/util/ascii.h"
 
 namespace braid::archive {
 namespace {
@@ -32,9 +33,7 @@ std::optional<Position> base_record_of(const Manifest& manifest) {
   const std::string& name = manifest.image.name;
   const std::size_t mark = name.find(kBaseMark);
   if (mark == std::string::npos) return std::nullopt;
-  Position base;
-  std::from_chars(name.data() + mark + kBaseMark.size(), name.data() + name.size(), base.value);
-  return base;
+  return Position{base::leading_number<std::uint64_t>(name.substr(mark + kBaseMark.size()))};
 }
 
 Position last_reduction(const Generation& generation) {

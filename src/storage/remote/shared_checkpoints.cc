@@ -2,11 +2,11 @@
 #include "storage/remote/shared_checkpoints.h"
 
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "storage/remote/cache_directory.h"
 
 namespace braid::shared {
@@ -20,11 +20,8 @@ std::string checkpoint_key(Position position) {
 }
 
 Position position_in(std::string_view key) {
-  Position position;
-  if (key.starts_with(kCheckpointsFolder))
-    std::from_chars(key.data() + kCheckpointsFolder.size(), key.data() + key.size(),
-                    position.value);
-  return position;
+  if (!base::take_prefix(key, kCheckpointsFolder)) return {};
+  return Position{base::leading_number<std::uint64_t>(key)};
 }
 
 }  // namespace

@@ -1,32 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/schema/token_reader.h"
 
-#include <charconv>
-#include <system_error>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "base/util/ascii.h"
 
 namespace braid::schema {
 namespace {
 
 Result<std::uint64_t> integer_of(const Token& token) {
-  std::uint64_t value = 0;
-  const char* const end = token.text.data() + token.text.size();
-  if (std::from_chars(token.text.data(), end, value).ec != std::errc()) {
-    return Error(ErrorCode::parse_error, "this number is over 18446744073709551615").at(token.span);
-  }
-  return value;
+  if (const auto value = base::parse_number<std::uint64_t>(token.text)) return *value;
+  return Error(ErrorCode::parse_error, "this number is over 18446744073709551615").at(token.span);
 }
 
 Result<double> floating_of(const Token& token) {
-  double value = 0;
-  const char* const end = token.text.data() + token.text.size();
-  if (std::from_chars(token.text.data(), end, value).ec != std::errc()) {
-    return Error(ErrorCode::parse_error, "this number is outside of what an F64 can hold")
-        .at(token.span);
-  }
-  return value;
+  if (const auto value = base::parse_number<double>(token.text)) return *value;
+  return Error(ErrorCode::parse_error, "this number is outside of what an F64 can hold")
+      .at(token.span);
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/history/ancestry.h"
 
-#include <charconv>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -95,10 +94,7 @@ std::optional<AncestorStep> take_last_step(std::string_view& text) {
     return std::nullopt;
   AncestorStep step{text[sign] == '^'};
   const std::string_view digits = text.substr(sign + 1);
-  if (!digits.empty() &&
-      std::from_chars(digits.data(), digits.data() + digits.size(), step.count).ec != std::errc()) {
-    step.count = UINT64_MAX;
-  }
+  if (!digits.empty()) step.count = base::leading_number<std::uint64_t>(digits, UINT64_MAX);
   text = text.substr(0, sign);
   return step;
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/migration/converted_value.h"
 
-#include <charconv>
 #include <cstdlib>
 #include <string>
 #include <utility>
 
 #include "base/temporal/iso.h"
+#include "base/util/ascii.h"
 #include "base/value/document_text.h"
 #include "base/value/number.h"
 #include "base/value/value_codec.h"
@@ -22,8 +22,7 @@ std::optional<ConvertedValue> convert_number(const Value& value, ScalarKind kind
   bool is_exact = value.is<double>() != columnar::is_integer(kind);
   if (is_exact && kind == ScalarKind::f32) {  // Cypher reads an F32 as the number that it prints as
     const std::string text = columnar::float_text(*number->as<float>());
-    double read = 0;
-    std::from_chars(text.data(), text.data() + text.size(), read);
+    const auto read = base::leading_number<double>(text);
     is_exact = columnar::same_value(read, value);
   }
   return ConvertedValue{*std::move(number), is_exact};

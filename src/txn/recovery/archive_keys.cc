@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/recovery/archive_keys.h"
 
-#include <charconv>
 #include <utility>
 
 #include "base/env/caching_file_system.h"
 #include "base/env/memory_file_system.h"
+#include "base/util/ascii.h"
 #include "base/util/references.h"
 #include "storage/state/keys.h"
 #include "txn/commit/record.h"
@@ -16,9 +16,7 @@ namespace {
 
 /// The name of a key file starts with the last position that it covers.
 Position end_of_key_file(const archive::FileRef& file) {
-  Position end;
-  std::from_chars(file.name.data(), file.name.data() + file.name.size(), end.value);
-  return end;
+  return Position{base::leading_number<std::uint64_t>(file.name)};
 }
 
 Status derive_keys(const GraphId& graph, const archive::Manifest& manifest,

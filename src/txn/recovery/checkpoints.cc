@@ -2,8 +2,8 @@
 #include "txn/recovery/checkpoints.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "storage/archive/archived_log.h"
 #include "storage/state/rocks_state.h"
@@ -22,8 +22,7 @@ constexpr std::uint64_t kPositionDigitsMax = 20;
 
 /// 0 unless the text is exactly a position's.
 Position position_named(std::string_view text) {
-  Position position;
-  std::from_chars(text.data(), text.data() + text.size(), position.value);
+  const Position position{base::leading_number<std::uint64_t>(text)};
   return std::to_string(position.value) == text ? position : Position{};
 }
 

@@ -2,11 +2,11 @@
 #include "engine/admin/transfer/backup_format.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "storage/log/record_codec.h"
 
 namespace braid::engine::transfer {
@@ -75,8 +75,7 @@ std::string manifest_key(std::uint64_t number) { return fmt::format("manifests/{
 
 std::optional<std::uint64_t> backup_of_key(std::string_view key) {
   const std::string_view digits = key.substr(key.find('/') + 1);
-  std::uint64_t number = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), number);
+  const auto number = base::leading_number<std::uint64_t>(digits);
   const std::string folder = fmt::format("data/{:010}/", number);
   const bool is_object =
       key.starts_with(folder) && key.size() == folder.size() + 2 * sizeof(base::Digest);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <optional>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/references.h"
 #include "braid/blob.h"
 #include "engine/admin/transfer/destination.h"
@@ -269,9 +269,7 @@ Position first_bad_record(const std::vector<Error>& findings) {
   for (const Error& finding : findings) {
     const std::string* const text = finding.detail("position");
     if (text == nullptr || finding.detail("file") != nullptr) continue;
-    Position position = table::kNoLimit;
-    std::from_chars(text->data(), text->data() + text->size(), position.value);
-    first = std::min(first, position);
+    first = std::min(first, Position{base::leading_number(*text, table::kNoLimit.value)});
   }
   return first;
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the parts of a scan in the encodings of query/lang/sql/protocol.h.
 #include <algorithm>
-#include <charconv>
 
 #include "base/columns/arrow/property_column.h"
+#include "base/util/ascii.h"
 #include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
@@ -27,8 +27,7 @@ std::string_view raw_bytes(const Number* numbers, std::size_t count) {
 /// The bits of a BIGINT or UBIGINT.
 std::uint64_t integer_of_id(std::string_view id) {
   const bool is_negative = id.starts_with('-');
-  std::uint64_t magnitude = 0;
-  std::from_chars(id.data() + (is_negative ? 1 : 0), id.data() + id.size(), magnitude);
+  const auto magnitude = base::leading_number<std::uint64_t>(id.substr(is_negative ? 1 : 0));
   return is_negative ? ~magnitude + 1 : magnitude;
 }
 

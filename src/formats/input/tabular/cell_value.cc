@@ -2,7 +2,6 @@
 #include "formats/input/tabular/cell_value.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <string>
 #include <string_view>
@@ -276,8 +275,7 @@ class CellConverter {
     std::string number;
     if (Refused refused = choose_reading(text, is_float(type.kind), number)) return refused;
     if (!is_float(type.kind) && number.find('e') != std::string::npos) {
-      double real = 0;
-      std::from_chars(number.data(), number.data() + number.size(), real);
+      const auto real = base::leading_number<double>(number);
       if (std::abs(real) >=
           1e11) {  // from here on, spreadsheets save only the digits that they show
         return Refusal{

@@ -59,10 +59,8 @@ std::optional<Addend> addend_of(const std::optional<std::string>& plain) {
 AddendReadings addend_readings(std::string_view text) {
   constexpr std::size_t kNumberBytesMax = 48;
   if (text.size() > kNumberBytesMax || std::ranges::none_of(text, base::is_digit)) return {};
-  std::int64_t integer = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), integer);
-  if (error == std::errc() && end == text.data() + text.size())
-    return {Addend{static_cast<double>(integer)}, Addend{static_cast<double>(integer)}};
+  if (const auto integer = base::parse_number<std::int64_t>(text))
+    return {Addend{static_cast<double>(*integer)}, Addend{static_cast<double>(*integer)}};
   const auto with_both_marks = [](std::string_view number) -> AddendReadings {
     return {addend_of(plain_number(number, '.')), addend_of(plain_number(number, ','))};
   };

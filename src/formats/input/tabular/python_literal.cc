@@ -39,9 +39,7 @@ class PythonScanner {
   }
   bool take(std::string_view mark) {
     skip_space();
-    if (!rest_.starts_with(mark)) return false;
-    rest_.remove_prefix(mark.size());
-    return true;
+    return base::take_prefix(rest_, mark);
   }
   bool is_at_quote() const { return rest_.starts_with('\'') || rest_.starts_with('"'); }
 

@@ -12,12 +12,6 @@
 namespace braid::tabular {
 namespace {
 
-bool take_number_mark(std::string_view& text, std::string_view mark) {
-  if (!text.starts_with(mark)) return false;
-  text.remove_prefix(mark.size());
-  return true;
-}
-
 std::string_view take_digit_run(std::string_view& text) {
   std::size_t size = 0;
   while (size < text.size() && base::is_digit(text[size])) ++size;
@@ -31,7 +25,7 @@ bool take_digit_groups(std::string_view& text, char decimal_mark, std::string& o
   for (const std::string_view separator :
        {decimal_mark == '.' ? "," : ".", " ", "'", "\u2019", "\u00A0", "\u202F", "\u2009"}) {
     std::size_t size = 0;
-    while (take_number_mark(text, separator)) {
+    while (base::take_prefix(text, separator)) {
       const std::string_view group = take_digit_run(text);
       if (group.size() != 3 && (group.size() != 2 || separator != "," || size == 3)) return false;
       size = group.size();
@@ -76,8 +70,8 @@ bool loses_digits(std::string_view text, float number) { return float_loses_digi
 
 std::optional<std::string> plain_number(std::string_view text, char decimal_mark) {
   std::string out;
-  if (!take_number_mark(text, "+") &&
-      (take_number_mark(text, "-") || take_number_mark(text, "\u2212")))
+  if (!base::take_prefix(text, "+") &&
+      (base::take_prefix(text, "-") || base::take_prefix(text, "\u2212")))
     out += '-';
   const std::string_view whole = take_digit_run(text);
   out +=
@@ -85,12 +79,12 @@ std::optional<std::string> plain_number(std::string_view text, char decimal_mark
   const bool may_have_groups = !whole.empty() && whole.size() <= 3 && whole.front() != '0';
   if (may_have_groups && !take_digit_groups(text, decimal_mark, out)) return std::nullopt;
   const std::string_view fraction =
-      take_number_mark(text, {&decimal_mark, 1}) ? take_digit_run(text) : "";
+      base::take_prefix(text, {&decimal_mark, 1}) ? take_digit_run(text) : "";
   if (whole.empty() && fraction.empty()) return std::nullopt;
   if (!fraction.empty()) out.append(1, '.').append(fraction);
-  if (take_number_mark(text, "e") || take_number_mark(text, "E")) {
+  if (base::take_prefix(text, "e") || base::take_prefix(text, "E")) {
     out += 'e';
-    if (!take_number_mark(text, "+") && take_number_mark(text, "-")) out += '-';
+    if (!base::take_prefix(text, "+") && base::take_prefix(text, "-")) out += '-';
     if (!base::is_digits(text)) return std::nullopt;
     out += take_digit_run(text);
   }

@@ -12,6 +12,7 @@
 
 #include "base/regex/regex.h"
 #include "base/temporal/calendar.h"
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "query/datum/functions/character_class.h"
 
@@ -79,11 +80,7 @@ class PatternTranslator {
   bool is_at(std::string_view characters) const {
     return !rest_.empty() && characters.find(rest_[0]) != std::string_view::npos;
   }
-  bool accept(std::string_view text) {
-    if (!rest_.starts_with(text)) return false;
-    rest_.remove_prefix(text.size());
-    return true;
-  }
+  bool accept(std::string_view text) { return base::take_prefix(rest_, text); }
   char32_t take() {
     const base::CodePoint point = base::decode_utf8(rest_);
     if (point.size == 0) fail("it ends too early");

@@ -120,8 +120,8 @@ Result<Datum> rounded(const Call& call) {
                                             decimal.digits, unit, value < 0));
   if (unit == 1) return Datum::real(value);
   const std::string text = fmt::format("{}e{}", decimal.digits / unit + (away ? 1 : 0), -places);
-  double magnitude = HUGE_VAL;  // stays if the text is out of range
-  std::from_chars(text.data(), text.data() + text.size(), magnitude);
+  const auto magnitude =
+      base::leading_number<double>(text, HUGE_VAL);  // stays if the text is out of range
   return Datum::real(value < 0 && magnitude != 0 ? -magnitude : magnitude);
 }
 

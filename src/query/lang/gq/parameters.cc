@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/lang/gq/parameters.h"
 
-#include <charconv>
 #include <optional>
-#include <system_error>
 #include <unordered_set>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/similar_name.h"
 #include "base/value/number.h"
 #include "base/value/value_codec.h"
@@ -33,11 +32,8 @@ std::optional<Value> float_parameter(const Value& value, ScalarKind kind) {
 
 template <class Integer>
 std::optional<Value> from_decimal(const std::string& text) {
-  Integer number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stop, fault] = std::from_chars(text.data(), end, number);
-  if (fault != std::errc{} || stop != end) return std::nullopt;
-  return Value(number);
+  const auto number = base::parse_number<Integer>(text);
+  return number ? std::optional(Value(*number)) : std::nullopt;
 }
 
 template <class T>

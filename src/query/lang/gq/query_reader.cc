@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/lang/gq/query_reader.h"
 
-#include <charconv>
 #include <string>
-#include <system_error>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "base/util/ascii.h"
 
 namespace braid::gq {
 namespace {
@@ -240,11 +240,7 @@ Result<syntax::Hops> QueryReader::hops() {
   const SourceSpan start = cursor_.take().span;
   const auto number = [this]() -> Result<std::uint64_t> {
     BRAID_ASSIGN(const Token token, cursor_.expect(TokenKind::integer, "(a count of edges)"));
-    const std::string_view text = cursor_.text_of(token);
-    std::uint64_t value = 0;
-    if (std::from_chars(text.data(), text.data() + text.size(), value).ec == std::errc{}) {
-      return value;
-    }
+    if (const auto value = base::parse_number<std::uint64_t>(cursor_.text_of(token))) return *value;
     return Error(ErrorCode::parse_error, "this number is out of range").at(token.span);
   };
   BRAID_ASSIGN(out.min, number());

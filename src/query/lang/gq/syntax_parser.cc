@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/lang/gq/syntax_parser.h"
 
-#include <charconv>
 #include <string>
-#include <system_error>
 #include <unordered_set>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "query/lang/gq/branch_reader.h"
 #include "query/lang/gq/query_reader.h"
 #include "query/lang/gq/token_cursor.h"
@@ -51,10 +50,8 @@ Status parameter_type(TokenCursor& cursor, columnar::PropertyType& type) {
   cursor.take();
   BRAID_TRY(cursor.expect(TokenKind::left_parenthesis));
   BRAID_ASSIGN(const Token size, cursor.expect(TokenKind::integer, "(the vector's size)"));
-  const std::string_view digits = cursor.text_of(size);
-  std::uint64_t value = 0;
-  const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  if (read.ec != std::errc{} || value == 0 || value > kVectorSizeMax) {
+  const auto value = base::leading_number<std::uint64_t>(cursor.text_of(size));
+  if (value == 0 || value > kVectorSizeMax) {
     return Error(ErrorCode::parse_error,
                  fmt::format("a vector has 1 to {} elements", kVectorSizeMax))
         .at(size.span);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/domain/job/job_domain.h"
 
-#include <charconv>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "base/util/references.h"
 #include "base/value/fields.h"
@@ -22,8 +22,7 @@ namespace {
 constexpr std::size_t kCursorKeyBytes = 32;
 
 Result<job::JobId> job_id_of(const DomainRequest& request) {
-  job::JobId id;
-  std::from_chars(request.scope.data(), request.scope.data() + request.scope.size(), id.value);
+  const job::JobId id{base::leading_number<std::uint64_t>(request.scope)};
   if (std::to_string(id.value) == request.scope) return id;
   return Error(ErrorCode::bad_request, "the scope is not a job id").with("scope", request.scope);
 }

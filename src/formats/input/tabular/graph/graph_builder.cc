@@ -2,7 +2,6 @@
 #include "formats/input/tabular/graph/graph_builder.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
@@ -304,8 +303,7 @@ Status GraphBuilder::add_missing_nodes() {
   for (const auto& [byte, text] : missing) {
     const std::string id(text);
     const KnownId& known = node_ids_.at(id);
-    std::int64_t number = 0;
-    std::from_chars(id.data(), id.data() + id.size(), number);
+    const auto number = base::leading_number<std::int64_t>(id);
     BRAID_TRY(add({.place = known.place, .id = known.is_integer ? Value(number) : Value(id)}));
   }
   return Unit{};
