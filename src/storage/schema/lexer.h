@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/source_span.h"
 #include "braid/error.h"
 #include "braid/result.h"
 
@@ -37,7 +38,7 @@ struct Token {
 /// How a message calls the token: `"x"`, `a string`, `the end of the text`.
 std::string describe(const Token& token);
 
-class Lexer {
+class Lexer : base::SourceCursor {
  public:
   /// Requires: `source` is valid UTF-8 (see check_source) and outlives the lexer. Skips a byte
   /// order mark at the start.
@@ -51,16 +52,9 @@ class Lexer {
   Result<Token> next_enum_value();
 
  private:
-  using Cursor = SourceSpan;
-
-  char at(std::size_t ahead) const;
-  bool at_end() const { return cursor_.byte >= source_.size(); }
   /// Moves over one code point.
   void advance();
-  void advance_by(std::size_t bytes);
-  SourceSpan span_from(const Cursor& start) const;
-  /// A parse_error over the text from `start` to here.
-  Error error_from(const Cursor& start, std::string message) const;
+  Token token_from(TokenKind kind, const SourceSpan& start) const;
 
   Status skip_blank();
   Result<Token> cut();
@@ -69,13 +63,11 @@ class Lexer {
   Result<Token> cut_symbol();
   Status cut_escape(std::string& out);
 
-  std::string_view source_;
   /// The text has a CR between its tokens. A CR or CRLF in a string is then a line end of the file
   /// and stands for LF. In any other text it is data.
   bool has_cr_line_ends_;
-  Cursor cursor_;
   std::optional<Token> peeked_;
-  Cursor before_peeked_;
+  SourceSpan before_peeked_;
 };
 
 /// The largest text that is read: 16 MiB.

@@ -28,12 +28,6 @@ Error expected(const Token& found, std::string_view what) {
       .at(found.span);
 }
 
-SourceSpan joined(const SourceSpan& first, const SourceSpan& last) {
-  SourceSpan out = first;
-  out.length = last.byte + last.length - first.byte;
-  return out;
-}
-
 Result<bool> TokenReader::next_is(TokenKind kind, std::string_view text) {
   BRAID_ASSIGN(const Token* token, lexer_.peek());
   return token->kind == kind && token->text == text;

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/source_span.h"
 #include "braid/result.h"
 #include "storage/schema/ast.h"
 #include "storage/schema/lexer.h"
@@ -19,8 +20,7 @@ namespace braid::schema {
 /// `expected <what>, found <token>` at the token.
 Error expected(const Token& found, std::string_view what);
 
-/// From the start of `first` to the end of `last`.
-SourceSpan joined(const SourceSpan& first, const SourceSpan& last);
+using base::joined;
 
 /// All errors are parse_error.
 class TokenReader {

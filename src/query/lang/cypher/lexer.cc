@@ -28,9 +28,9 @@ bool is_name_part(char32_t code) {
            (code >= 0xFF1A && code <= 0xFF20));
 }
 
-class Lexer {
+class Lexer : base::SourceCursor {
  public:
-  explicit Lexer(std::string_view text) : text_(text) {}
+  explicit Lexer(std::string_view text) : SourceCursor(text, {.length = 1}) {}
 
   Result<std::vector<Token>> run() {
     if (text_.size() > kTextBytesMax) return limit_error(kTextBytesMax, "bytes", here_);
@@ -46,22 +46,15 @@ class Lexer {
       if (tokens.size() > kTokensMax) return limit_error(kTokensMax, "tokens", here_);
       Token& token = tokens.emplace_back();
       token.span = here_;
-      if (!rest().empty()) BRAID_TRY(read(token));
+      if (!at_end()) BRAID_TRY(read(token));
       token.span.length = here_.byte - token.span.byte;
     } while (tokens.back().kind != Token::Kind::end);
     return tokens;
   }
 
  private:
-  std::string_view rest() const { return text_.substr(here_.byte); }
-  char peek(std::size_t ahead = 0) const {
-    return here_.byte + ahead < text_.size() ? text_[here_.byte + ahead] : '\0';
-  }
-
-  void skip(std::size_t bytes) { here_ = base::place_after(text_, bytes, here_); }
-
   void skip_while(bool (*matches)(char32_t)) {
-    while (!rest().empty()) {
+    while (!at_end()) {
       const base::CodePoint next = base::decode_utf8(rest());
       if (!matches(next.value)) return;
       skip(next.size);
@@ -76,15 +69,15 @@ class Lexer {
   }
 
   Status skip_blanks() {
-    for (skip_while(is_space); peek() == '/'; skip_while(is_space)) {
-      if (peek(1) == '/') {
+    for (skip_while(is_space); at(0) == '/'; skip_while(is_space)) {
+      if (at(1) == '/') {
         if (const Status checked = base::check_line_comment(text_, here_); !checked) {
           return checked.error()
               .with("class", "SyntaxError")
               .with("reason", "InvalidUnicodeCharacter");
         }
         skip(std::min(base::find_line_end(rest()), rest().size()));
-      } else if (peek(1) == '*') {
+      } else if (at(1) == '*') {
         const std::size_t end = rest().find("*/", 2);
         if (end == std::string_view::npos) return unclosed("comment", "*/", here_);
         skip(end + 2);
@@ -98,14 +91,14 @@ class Lexer {
   /// A typographic dash next to the bracket or head of an arrow, as in text from a web page.
   bool is_arrow_line(base::CodePoint next) const {
     if (next.value < 0x2010 || next.value > 0x2015 || here_.byte == 0) return false;
-    const char after = peek(next.size);
+    const char after = at(next.size);
     return after == '[' || after == '>' || (after == '(' && text_[here_.byte - 1] == ']');
   }
 
   Status read(Token& token) {
-    if (peek() == '\'' || peek() == '"' || peek() == '`') return read_quoted(token);
+    if (at(0) == '\'' || at(0) == '"' || at(0) == '`') return read_quoted(token);
     const base::CodePoint first = base::decode_utf8(rest());
-    if (base::is_digit(peek()) || (peek() == '.' && base::is_digit(peek(1)))) {
+    if (base::is_digit(at(0)) || (at(0) == '.' && base::is_digit(at(1)))) {
       token.kind = Token::Kind::number;
       skip_number();
     } else if (is_name_part(first.value)) {
@@ -128,38 +121,38 @@ class Lexer {
       token.kind = Token::Kind::symbol;
       skip(std::ranges::count(kPairs, rest().substr(0, 2)) != 0 ? 2 : 1);
     }
-    token.text = text_.substr(token.span.byte, here_.byte - token.span.byte);
+    token.text = text_from(token.span);
     return Unit{};
   }
 
   /// Includes adjoining letters, so that `12ab` is one invalid number.
   void skip_number() {
-    const bool is_hexadecimal = peek(1) == 'x' || peek(1) == 'X';
-    while (base::is_digit(peek()) || peek() == '_') skip(1);
-    if (peek() == '.' && base::is_digit(peek(1))) skip(1);
+    const bool is_hexadecimal = at(1) == 'x' || at(1) == 'X';
+    while (base::is_digit(at(0)) || at(0) == '_') skip(1);
+    if (at(0) == '.' && base::is_digit(at(1))) skip(1);
     skip_while(is_name_part);
     const char last = text_[here_.byte - 1];
-    if (!is_hexadecimal && (last == 'e' || last == 'E') && (peek() == '-' || peek() == '+')) {
+    if (!is_hexadecimal && (last == 'e' || last == 'E') && (at(0) == '-' || at(0) == '+')) {
       skip(1);
       skip_while(is_name_part);
     }
   }
 
   Status read_quoted(Token& token) {
-    const char quote = peek();
+    const char quote = at(0);
     const bool is_name = quote == '`';
     token.kind = is_name ? Token::Kind::quoted_name : Token::Kind::string;
     skip(1);
-    while (!rest().empty()) {
-      if (peek() == '\\' && !is_name) {
+    while (!at_end()) {
+      if (at(0) == '\\' && !is_name) {
         BRAID_TRY(read_escape(token.text));
         continue;
       }
-      if (peek() == quote) {
+      if (at(0) == quote) {
         skip(1);
-        if (!is_name || peek() != quote) return Unit{};
+        if (!is_name || at(0) != quote) return Unit{};
       }
-      token.text += peek();
+      token.text += at(0);
       skip(1);
     }
     return unclosed(is_name ? "name" : "string", std::string(1, quote), token.span);
@@ -167,7 +160,7 @@ class Lexer {
 
   Status read_escape(std::string& out) {
     const base::CodePoint escape = base::decode_escape(rest(), "\\'\"`bfnrtuU");
-    if (escape.size == 0 && (peek(1) == 'u' || peek(1) == 'U')) {
+    if (escape.size == 0 && (at(1) == 'u' || at(1) == 'U')) {
       return syntax_error("InvalidUnicodeLiteral",
                           R"(expected a Unicode character as \uXXXX or \UXXXXXXXX)", here_)
           .with("remedy", R"(write a backslash as \\)");
@@ -177,9 +170,6 @@ class Lexer {
     skip(escape.size == 0 ? 1 : escape.size);
     return Unit{};
   }
-
-  std::string_view text_;
-  SourceSpan here_{.length = 1};
 };
 
 void pair_brackets(std::vector<Token>& tokens) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/lang/gq/lexer.h"
 
-#include <utility>
-
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
@@ -28,35 +26,20 @@ constexpr Symbol kSymbols[] = {
 
 bool is_identifier_start(char c) { return base::is_lower(c) || c == '_'; }
 
-class Lexer {
+class Lexer : base::SourceCursor {
  public:
-  explicit Lexer(std::string_view text) : text_(text) { here_.byte = base::mark_bytes(text_); }
+  explicit Lexer(std::string_view text) : SourceCursor(text, {.byte = base::mark_bytes(text)}) {}
 
   Result<std::vector<Token>> run();
   std::string_view first() {
     if (!skip_blank() || at_end()) return {};
-    const std::size_t start = here_.byte;
-    return cut() ? text_.substr(start, here_.byte - start) : std::string_view();
+    const SourceSpan start = here_;
+    return cut() ? text_from(start) : std::string_view();
   }
 
  private:
-  bool at_end() const { return here_.byte >= text_.size(); }
-  std::string_view rest() const { return text_.substr(here_.byte); }
-  char at(std::size_t ahead) const { return ahead < rest().size() ? rest()[ahead] : '\0'; }
-  void skip(std::size_t bytes) { here_ = base::place_after(text_, bytes, here_); }
   /// Moves over one code point of any kind; refuses what is not UTF-8.
   Status advance();
-  void skip_word() {
-    while (base::is_word_byte(at(0))) skip(1);
-  }
-  SourceSpan from(const SourceSpan& start) const {
-    SourceSpan span = start;
-    span.length = here_.byte - start.byte;
-    return span;
-  }
-  Error fault(const SourceSpan& start, std::string message) const {
-    return Error(ErrorCode::parse_error, std::move(message)).at(from(start));
-  }
 
   Status skip_blank();
   Status skip_comment();
@@ -66,8 +49,6 @@ class Lexer {
   Result<TokenKind> cut_variable();
   Result<TokenKind> cut_symbol();
 
-  std::string_view text_;
-  SourceSpan here_;
   bool has_cr_line_ends_ = false;
 };
 
@@ -138,7 +119,7 @@ Status Lexer::skip_comment() {
 Result<TokenKind> Lexer::cut() {
   const char c = at(0);
   if (is_identifier_start(c) || base::is_upper(c)) {
-    skip_word();
+    skip_bytes(base::is_word_byte);
     return base::is_upper(c) ? TokenKind::type_name : TokenKind::identifier;
   }
   if (base::is_digit(c)) return cut_number();
@@ -149,24 +130,21 @@ Result<TokenKind> Lexer::cut() {
 
 Result<TokenKind> Lexer::cut_number() {
   const SourceSpan start = here_;
-  const auto skip_digits = [this] {
-    while (base::is_digit(at(0))) skip(1);
-  };
   TokenKind kind = TokenKind::integer;
-  skip_digits();
+  skip_bytes(base::is_digit);
   if (at(0) == '.' && base::is_digit(at(1))) {
     kind = TokenKind::floating;
     skip(1);
-    skip_digits();
+    skip_bytes(base::is_digit);
   }
   const bool is_signed = at(1) == '+' || at(1) == '-';
   if ((at(0) == 'e' || at(0) == 'E') && base::is_digit(at(is_signed ? 2 : 1))) {
     kind = TokenKind::floating;
     skip(is_signed ? 2 : 1);
-    skip_digits();
+    skip_bytes(base::is_digit);
   }
   if (base::is_word_byte(at(0))) {
-    skip_word();
+    skip_bytes(base::is_word_byte);
     return fault(start, "a number ends before a letter; write 12, 1.5 or 1.5e3");
   }
   return kind;
@@ -205,7 +183,7 @@ Result<TokenKind> Lexer::cut_variable() {
   if (!is_identifier_start(at(0))) {
     return fault(start, "expected a variable's name after $, starting with a small letter or _");
   }
-  skip_word();
+  skip_bytes(base::is_word_byte);
   return TokenKind::variable;
 }
 

@@ -9,12 +9,6 @@
 
 namespace braid::gq {
 
-SourceSpan joined(const SourceSpan& first, const SourceSpan& last) {
-  SourceSpan span = first;
-  span.length = last.byte + last.length - first.byte;
-  return span;
-}
-
 std::string with_first_letter_of(TokenKind kind, std::string_view name) {
   std::string out(name);
   if (out.empty()) return out;

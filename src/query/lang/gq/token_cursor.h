@@ -10,14 +10,14 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/source_span.h"
 #include "braid/result.h"
 #include "query/lang/gq/lexer.h"
 #include "query/lang/gq/syntax.h"
 
 namespace braid::gq {
 
-/// From the start of `first` to the end of `last`.
-SourceSpan joined(const SourceSpan& first, const SourceSpan& last);
+using base::joined;
 
 /// `name` as a type_name or an identifier: these differ in their first letter.
 std::string with_first_letter_of(TokenKind kind, std::string_view name);

@@ -39,78 +39,74 @@ std::string dedent(std::string_view text) {
   return out;
 }
 
-class Lexer {
+class Lexer : base::SourceCursor {
  public:
-  explicit Lexer(std::string_view text) : text_(text) {}
+  explicit Lexer(std::string_view text) : SourceCursor(text) {}
 
   Status check_encoding() {
     const std::size_t end = base::utf8_end(text_);
     if (end == text_.size()) return Unit{};
-    advance(end);
+    skip(end);
     return error("the document is not valid UTF-8");
   }
 
   Result<Token> next() {
     skip_ignored();
     Token token;
-    token.span = at_;
-    if (is_end()) return token;
-    if (peek() == '"' || peek() == '-' || base::is_digit(peek())) {
+    token.span = here_;
+    if (at_end()) return token;
+    if (at(0) == '"' || at(0) == '-' || base::is_digit(at(0))) {
       token.kind = Token::Kind::kScalar;
       BRAID_ASSIGN(token.value, take(kBlockQuote) ? block() : take("\"") ? quoted() : number());
-    } else if (base::is_word_byte(peek())) {
+    } else if (base::is_word_byte(at(0))) {
       token.kind = Token::Kind::kName;
-      while (base::is_word_byte(peek())) advance(1);
+      skip_bytes(base::is_word_byte);
     } else if (take("...") || take_any("!$&():=@[]{|}")) {
       token.kind = Token::Kind::kPunctuator;
     } else {
-      return error(peek() == '\'' ? "write strings in double quotes" : "unexpected character");
+      return error(at(0) == '\'' ? "write strings in double quotes" : "unexpected character");
     }
-    token.span.length = at_.byte - token.span.byte;
-    token.text = text_.substr(token.span.byte, token.span.length);
+    token.span = from(token.span);
+    token.text = text_from(token.span);
     return token;
   }
 
  private:
-  bool is_end() const { return at_.byte == text_.size(); }
-  bool is_line_end() const { return is_end() || peek() == '\n' || peek() == '\r'; }
-  char peek() const { return is_end() ? '\0' : text_[at_.byte]; }
+  bool is_line_end() const { return at_end() || at(0) == '\n' || at(0) == '\r'; }
 
   Error error(const char* message) const {
     return Error(ErrorCode::parse_error, message)
-        .at({at_.line, at_.column, at_.byte, is_end() ? 0U : 1U});
+        .at({here_.line, here_.column, here_.byte, at_end() ? 0U : 1U});
   }
 
-  void advance(std::size_t count) { at_ = base::place_after(text_, count, at_); }
-
   bool take(std::string_view prefix) {
-    if (!text_.substr(at_.byte).starts_with(prefix)) return false;
-    advance(prefix.size());
+    if (!rest().starts_with(prefix)) return false;
+    skip(prefix.size());
     return true;
   }
 
   bool take_any(std::string_view characters) {
-    if (characters.find(peek()) == std::string_view::npos) return false;
-    advance(1);
+    if (characters.find(at(0)) == std::string_view::npos) return false;
+    skip(1);
     return true;
   }
 
   void skip_ignored() {
     while (true) {
       if (take_any(" \t\r\n,") || take(base::kByteOrderMark)) continue;
-      if (peek() != '#') return;
-      while (!is_line_end()) advance(1);
+      if (at(0) != '#') return;
+      while (!is_line_end()) skip(1);
     }
   }
 
   Status digits() {
-    if (!base::is_digit(peek())) return error("expected a digit");
-    while (base::is_digit(peek())) advance(1);
+    if (!base::is_digit(at(0))) return error("expected a digit");
+    skip_bytes(base::is_digit);
     return Unit{};
   }
 
   Result<Value> number() {
-    const std::size_t start = at_.byte;
+    const std::size_t start = here_.byte;
     take("-");
     if (!take("0")) BRAID_TRY(digits());
     if (take(".")) BRAID_TRY(digits());
@@ -118,9 +114,8 @@ class Lexer {
       take_any("+-");
       BRAID_TRY(digits());
     }
-    if (base::is_word_byte(peek()) || peek() == '.')
-      return error("unexpected character in a number");
-    const std::string_view written = text_.substr(start, at_.byte - start);
+    if (base::is_word_byte(at(0)) || at(0) == '.') return error("unexpected character in a number");
+    const std::string_view written = text_.substr(start, here_.byte - start);
     if (Value whole = parse_integer(written); !whole.is_null()) return whole;
     if (const auto real = base::parse_number<double>(written)) return Value(*real);
     return error("the number is out of range");
@@ -130,14 +125,14 @@ class Lexer {
     std::string out;
     while (!take("\"")) {
       if (is_line_end()) return error("the string has no closing quote on its line");
-      if (peek() == '\\') {
-        const base::CodePoint escape = base::decode_escape(text_.substr(at_.byte));
+      if (at(0) == '\\') {
+        const base::CodePoint escape = base::decode_escape(rest());
         if (escape.size == 0) return error("unknown escape sequence, or half of a surrogate pair");
         base::append_utf8(out, escape.value);
-        advance(escape.size);
+        skip(escape.size);
       } else {
-        out += peek();
-        advance(1);
+        out += at(0);
+        skip(1);
       }
     }
     return Value(std::move(out));
@@ -146,21 +141,18 @@ class Lexer {
   Result<Value> block() {
     std::string out;
     while (!take(kBlockQuote)) {
-      if (is_end()) return error("the block string has no closing quotes");
+      if (at_end()) return error("the block string has no closing quotes");
       if (take(R"(\""")")) {
         out += kBlockQuote;
       } else if (take("\r\n") || take("\r")) {
         out += '\n';
       } else {
-        out += peek();
-        advance(1);
+        out += at(0);
+        skip(1);
       }
     }
     return Value(dedent(out));
   }
-
-  std::string_view text_;
-  SourceSpan at_;
 };
 
 }  // namespace
