@@ -46,7 +46,6 @@ class LabelKeys {
 
   /// True for kAnyLabel, and for the names that a diff gives a node without labels.
   bool is_any() const { return labels_.empty(); }
-  bool has_keys() const { return !keys_.empty(); }
   /// Whether a row with these labels, or with this edge type, has the label.
   bool fits(std::span<const std::string> labels) const;
 
