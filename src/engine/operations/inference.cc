@@ -2,6 +2,8 @@
 #include "engine/operations/inference.h"
 
 #include <algorithm>
+#include <map>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -216,15 +218,14 @@ void Inference::report(const Call& call) const {
   for (const LoadStep& step : proposal_.plan) call.notify({.text = printable(step.summary) + '\n'});
   // Files that get the same warning share its line.
   std::vector<LoadWarning> joined;
+  std::map<std::tuple<std::string_view, std::string_view, std::uint64_t>, std::size_t> positions;
   for (const LoadWarning& warning : warnings) {
-    const auto same = std::ranges::find_if(joined, [&](const LoadWarning& other) {
-      return other.message == warning.message && other.column == warning.column &&
-             other.line == warning.line;
-    });
-    if (same != joined.end()) {
-      same->file += ", " + warning.file;
-    } else {
+    const auto [same, is_new] =
+        positions.try_emplace({warning.message, warning.column, warning.line}, joined.size());
+    if (is_new) {
       joined.push_back(warning);
+    } else {
+      joined[same->second].file += ", " + warning.file;
     }
   }
   for (const LoadWarning& warning : joined) warn_of_input(call, warning);

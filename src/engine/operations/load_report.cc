@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -72,15 +74,13 @@ Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource
     if (is_reading) meter.show(reading_progress("reading", progress, total_bytes));
     if (also) also(progress);
   };
+  std::set<std::tuple<std::string_view, std::string_view, std::string_view>> known;
+  for (const LoadWarning& each : reported) known.emplace(each.kind, each.file, each.column);
   // With --json, the standard error of a failed operation is one object, so warnings wait for
   // the outcome.
   std::vector<LoadWarning> deferred;
   load.warn = [&](const LoadWarning& warning) {
-    for (const LoadWarning& known : reported) {
-      if (known.kind == warning.kind && known.file == warning.file &&
-          known.column == warning.column)
-        return;
-    }
+    if (known.contains({warning.kind, warning.file, warning.column})) return;
     if (wants_json(call.arguments())) {
       deferred.push_back(warning);
     } else {

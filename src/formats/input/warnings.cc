@@ -3,6 +3,17 @@
 
 namespace braid::load {
 
+void Warnings::settle(base::WarningCode kind) {
+  if (is_settled(kind)) return;
+  settled_.push_back(kind);
+  by_column_.clear();
+  for (Warning& warning : std::exchange(all_, {})) {
+    if (warning.kind == kind) continue;
+    by_column_.insert(first_of(warning.column), static_cast<std::uint32_t>(all_.size()));
+    all_.push_back(std::move(warning));
+  }
+}
+
 Result<LoadWarning> published(Warning warning) {
   if (const auto admitted = base::raise_warning(warning.kind, warning.message); !admitted) {
     Error error = admitted.error();

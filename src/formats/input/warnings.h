@@ -30,21 +30,20 @@ struct Warning {
 class Warnings {
  public:
   bool has(base::WarningCode kind, std::string_view column) const {
-    return std::any_of(all_.begin(), all_.end(), [&](const Warning& warning) {
-      return warning.kind == kind && warning.column == column;
-    });
+    for (auto at = first_of(column); at != by_column_.end() && all_[*at].column == column; ++at) {
+      if (all_[*at].kind == kind) return true;
+    }
+    return false;
   }
   /// Returns false if the column already has a warning of this kind.
   bool add(Warning warning) {
     if (is_settled(warning.kind) || has(warning.kind, warning.column)) return false;
+    by_column_.insert(first_of(warning.column), static_cast<std::uint32_t>(all_.size()));
     all_.push_back(std::move(warning));
     return true;
   }
   /// Records that the input itself answers this doubt, so that it is not raised.
-  void settle(base::WarningCode kind) {
-    if (!is_settled(kind)) settled_.push_back(kind);
-    std::erase_if(all_, [kind](const Warning& warning) { return warning.kind == kind; });
-  }
+  void settle(base::WarningCode kind);
   bool is_settled(base::WarningCode kind) const { return std::ranges::count(settled_, kind) > 0; }
   /// Adds those of a later part of the input, which `lines` lines precede.
   void merge(const Warnings& other, std::uint64_t lines = 0) {
@@ -57,7 +56,16 @@ class Warnings {
   const std::vector<Warning>& all() const { return all_; }
 
  private:
+  using Positions = std::vector<std::uint32_t>;
+
+  Positions::const_iterator first_of(std::string_view column) const {
+    return std::ranges::partition_point(by_column_,
+                                        [&](std::uint32_t at) { return all_[at].column < column; });
+  }
+
   std::vector<Warning> all_;
+  /// The positions in `all_`, sorted by column, because a wide table may have a warning for each.
+  Positions by_column_;
   std::vector<base::WarningCode> settled_;
 };
 

@@ -73,7 +73,7 @@ void InputDoubts::list(std::uint64_t id, const Supplier& earlier, const schema::
     for (const auto& [column, target] : table->options.rename) {
       const tabular::HeaderField field = tabular::parse_header_field(target);
       if (!field.declared.empty())
-        versions.retyped.push_back(field.name.empty() ? column : field.name);
+        versions.retyped.insert(field.name.empty() ? column : field.name);
     }
   }
   for (const std::string& doubt : input.versions.doubts(versions))

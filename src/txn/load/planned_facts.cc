@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/row_mapper.h"
 #include "storage/schema/schemaless.h"
 #include "txn/load/refresh_load.h"
@@ -92,10 +93,10 @@ Status settle_directions(PlannedRows& load, const table::Image& image) {
 
 Result<schema::NamedList> with_facts(schema::NamedList list, const PlannedRows& load) {
   for (const schema::NamedDeclaration& each : load.given) {
-    const auto* const plan = schema::find_plan(list, each.is_edge, each.labels.front());
+    const tabular::PlanIndex plan(schema::find_plan(list, each.is_edge, each.labels.front()));
     for (const auto& [word, arguments] : each.clauses) {
       if (word != "column" || arguments[1] != "string") continue;
-      const schema::LoadClause* const unit = schema::find_clause(plan, "unit", arguments[0]);
+      const schema::LoadClause* const unit = plan.find("unit", arguments[0]);
       if (unit == nullptr) continue;
       return Error(ErrorCode::type_error,
                    fmt::format("{}.{} holds amounts in {}, so it cannot become text",
@@ -104,14 +105,15 @@ Result<schema::NamedList> with_facts(schema::NamedList list, const PlannedRows& 
     }
   }
   for (const schema::NamedDeclaration& each : load.new_units) {
-    const schema::LoadClause& unit = each.clauses.front();
-    const schema::LoadClause* const stored = schema::find_clause(
-        schema::find_plan(list, each.is_edge, each.labels.front()), unit.word, unit.arguments[0]);
-    if (stored == nullptr || *stored == unit) continue;
-    return Error(ErrorCode::read_set_changed,
-                 fmt::format("another commit has stored {}.{} in another unit", each.labels.front(),
-                             unit.arguments[0]))
-        .with("remedy", "convert the amounts, and load the files again");
+    const tabular::PlanIndex plan(schema::find_plan(list, each.is_edge, each.labels.front()));
+    for (const schema::LoadClause& unit : each.clauses) {
+      const schema::LoadClause* const stored = plan.find(unit.word, unit.arguments[0]);
+      if (stored == nullptr || *stored == unit) continue;
+      return Error(ErrorCode::read_set_changed,
+                   fmt::format("another commit has stored {}.{} in another unit",
+                               each.labels.front(), unit.arguments[0]))
+          .with("remedy", "convert the amounts, and load the files again");
+    }
   }
   BRAID_ASSIGN(list, schema::with_plan(std::move(list), load.new_units));
   for (const std::string& label : load.confirmed_edges) {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "storage/table/plan_binder.h"
 #include "txn/load/planned_targets.h"
 #include "txn/load/refresh_load.h"
@@ -101,11 +102,12 @@ class KeyedIds {
   bool may_have_renamed_key(const RowFields& node, const NodeKind& kind) const {
     const auto* const plan = schema::find_plan(image_.schema().document().named, false, kind.label);
     const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
-    const auto is_new = [&](const std::string& name) {
-      return schema::find_clause(plan, "column", name) == nullptr;
-    };
-    return schema::find_clause(plan, "column") != nullptr &&
-           std::ranges::any_of(kind.key, is_absent) && std::ranges::any_of(node.names(), is_new);
+    if (schema::find_clause(plan, "column") == nullptr || std::ranges::none_of(kind.key, is_absent))
+      return false;
+    const tabular::PlanIndex clauses(plan);
+    return std::ranges::any_of(node.names(), [&](const std::string& name) {
+      return clauses.find("column", name) == nullptr;
+    });
   }
 
   /// A merge would add every stored node of such a table again.

@@ -256,18 +256,32 @@ bool SuppliedValues::is_computed(std::size_t position) const {
 
 void SuppliedValues::add_kept(table::RowWrite& row) const {
   if (!type_.is_schemaless) {
-    for (const std::size_t column : kept_columns_)
-      assigned_value(row, column, stored_.values[column]);
+    if (kept_columns_.empty()) return;
+    std::vector<bool> is_assigned(stored_.values.size());
+    for (const auto& [index, value] : row.assigned) {
+      if (index < is_assigned.size()) is_assigned[index] = true;
+    }
+    for (const std::size_t column : kept_columns_) {
+      if (!is_assigned[column]) row.assigned.emplace_back(column, stored_.values[column]);
+    }
     return;
   }
   const Value::Object& earlier = table::schemaless_properties(stored_);
   Value& properties = assigned_value(row, schema::kPropertiesProperty, Value::Object());
-  Value::Object all = *properties.as<Value::Object>();
+  const Value::Object& loaded = *properties.as<Value::Object>();
+  Value::Object all;
+  const auto append = [&all](const Value::Object& from, std::size_t index) {
+    all.names.push_back(from.names[index]);
+    all.values.push_back(from.values[index]);
+  };
+  // Both are sorted by name.
+  std::size_t next = 0;
   for (const std::size_t column : kept_columns_) {
-    const auto place = std::ranges::lower_bound(all.names, earlier.names[column]);
-    all.values.insert(all.values.begin() + (place - all.names.begin()), earlier.values[column]);
-    all.names.insert(place, earlier.names[column]);
+    while (next < loaded.names.size() && loaded.names[next] < earlier.names[column])
+      append(loaded, next++);
+    append(earlier, column);
   }
+  while (next < loaded.names.size()) append(loaded, next++);
   properties = std::move(all);
   if (!stored_.src.empty()) {
     assigned_value(row, schema::kTypeProperty, stored_.values[schema::kTypeProperty]);

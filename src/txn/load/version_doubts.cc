@@ -82,7 +82,7 @@ void VersionDoubts::recount(const VersionRow& row) {
 std::string VersionDoubts::column_doubt(TableId table, const Column& column,
                                         const Versions& versions) {
   if (column.had_content && column.has_blank && !column.has_content) return "has only empty texts";
-  if (column.stored == 0 || std::ranges::count(versions.retyped, column.name) > 0) return {};
+  if (column.stored == 0 || versions.retyped.contains(column.name)) return {};
   if (versions.later.is_schemaless()) {
     const unsigned added = column.loaded & ~column.stored;
     if (added == 0 || !std::has_single_bit(column.stored)) return {};

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,7 +38,7 @@ class VersionDoubts {
     const schema::Schema& earlier;
     const schema::Schema& later;
     /// The columns whose type an option states.
-    std::vector<std::string> retyped = {};
+    std::set<std::string> retyped = {};
   };
 
   /// Counts a row of the new version. Without a key, a revised row is gone and another one is new.

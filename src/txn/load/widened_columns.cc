@@ -2,12 +2,14 @@
 #include "txn/load/widened_columns.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <utility>
 
 #include "base/value/convert.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "storage/schema/evolution.h"
 #include "txn/load/loaded_inputs.h"
 #include "txn/load/refresh_load.h"
@@ -17,11 +19,18 @@ namespace {
 
 using ScalarKinds = std::vector<columnar::ScalarKind>;
 
+/// The plans of one type, in the schemas that were asked for.
+using PlansBySchema = std::map<const schema::Schema*, tabular::PlanIndex>;
+
 /// The type that the plan of this schema names for a property. Empty if there is none.
 std::string_view guess_in(const schema::Schema& schema, schema::TypeRef type,
-                          const std::string& property) {
-  const schema::LoadClause* const clause = schema::find_clause(
-      schema::find_plan(schema.document().named, type.is_edge, type->name), "guessed", property);
+                          const std::string& property, PlansBySchema& plans) {
+  const auto [entry, is_new] = plans.try_emplace(&schema);
+  if (is_new) {
+    entry->second =
+        tabular::PlanIndex(schema::find_plan(schema.document().named, type.is_edge, type->name));
+  }
+  const schema::LoadClause* const clause = entry->second.find("guessed", property);
   return clause == nullptr ? std::string_view() : std::string_view(clause->arguments[1]);
 }
 
@@ -33,8 +42,8 @@ const schema::Property* earlier_property(const schema::Schema& schema, schema::T
 }
 
 /// What a String property of the branch may have been before. Empty if it was always text.
-ScalarKinds former_kinds(const table::Image& branch, schema::TypeRef type,
-                         const std::string& name) {
+ScalarKinds former_kinds(const table::Image& branch, schema::TypeRef type, const std::string& name,
+                         PlansBySchema& plans) {
   using enum columnar::ScalarKind;
   bool has_guess = false;
   bool was_empty = false;
@@ -43,7 +52,7 @@ ScalarKinds former_kinds(const table::Image& branch, schema::TypeRef type,
     const schema::Property* const property = earlier_property(*schema, type, name);
     if (property == nullptr) break;
     if (property->type.kind != string) return {property->type.kind};
-    const std::string_view guess = guess_in(*schema, type, name);
+    const std::string_view guess = guess_in(*schema, type, name, plans);
     has_guess = has_guess || !guess.empty();
     was_empty = was_empty || (!guess.empty() && guess != schema::guess_word(property->type));
     version = version == nullptr ? nullptr : version->previous.get();
@@ -53,27 +62,33 @@ ScalarKinds former_kinds(const table::Image& branch, schema::TypeRef type,
   return has_guess && !was_empty ? ScalarKinds{i64, f64, boolean, date_time} : ScalarKinds();
 }
 
-ValueOptions planned_spelling(const PlannedRows& load, const schema::NamedDeclaration* plan,
-                              const schema::RecordType& type, const std::string& property) {
-  ValueOptions options;
-  for (const auto& [file, input] : load.tables) {
-    if (load.tables.size() == 1 || input.options.type == type.name) options = input.options.values;
-  }
-  if (plan == nullptr) return options;
-  const auto adopt = [&](const std::string& word) {
+/// By the position of the property.
+std::vector<ValueOptions> planned_spellings(const PlannedRows& load,
+                                            const schema::NamedDeclaration* plan,
+                                            const schema::RecordType& type) {
+  const auto adopt = [](const std::string& word, ValueOptions& options) {
     if (word.size() == 1) options.decimal_mark = word.front();
     if (word == "dmy") options.date_order = DateOrder::kDayFirst;
     if (word == "mdy") options.date_order = DateOrder::kMonthFirst;
   };
-  for (const char* const word : {"decimal_mark", "date_order"})
-    std::ranges::for_each(schema::arguments_of(plan, word), adopt);
+  ValueOptions usual;
+  for (const auto& [file, input] : load.tables) {
+    if (load.tables.size() == 1 || input.options.type == type.name) usual = input.options.values;
+  }
+  for (const char* const word : {"decimal_mark", "date_order"}) {
+    for (const std::string& argument : schema::arguments_of(plan, word)) adopt(argument, usual);
+  }
+  std::vector<ValueOptions> spellings(type.properties.size(), usual);
+  if (plan == nullptr) return spellings;
+  const tabular::PlanIndex clauses(plan);
+  const tabular::PropertyIndex properties(&type);
   for (const auto& [word, arguments] : plan->clauses) {
     if (word != "spelling") continue;
-    const schema::LoadClause* const rename = schema::find_clause(plan, "rename", arguments[0]);
-    const std::string& column = rename == nullptr ? arguments[0] : rename->arguments[1];
-    if (properties_of(type, {&column, 1}).front() == property) adopt(arguments[1]);
+    const schema::LoadClause* const rename = clauses.find("rename", arguments[0]);
+    if (const auto index = properties.find(rename == nullptr ? arguments[0] : rename->arguments[1]))
+      adopt(arguments[1], spellings[*index]);
   }
-  return options;
+  return spellings;
 }
 
 /// Nothing if a guessed type of these kinds would refuse the text, as I64 refuses 007.
@@ -113,13 +128,15 @@ WidenedColumns::WidenedColumns(const PlannedRows& load, const table::Image& imag
     const schema::TypeRef type{table, image.schema().edge_type(table->id) != nullptr};
     const auto* const plan = schema::find_plan(load.plan, type.is_edge, table->name);
     if (load.refresh == nullptr && (plan == nullptr || table->is_keyed())) continue;
+    PlansBySchema plans;
+    std::vector<ValueOptions> spellings;
     for (std::size_t i = 0; i < table->properties.size(); ++i) {
       const schema::Property& property = table->properties[i];
       if (property.type.kind != columnar::ScalarKind::string || table->is_key_member(i)) continue;
-      ScalarKinds kinds = former_kinds(branch, type, property.name);
+      ScalarKinds kinds = former_kinds(branch, type, property.name, plans);
       if (kinds.empty()) continue;
-      tables_[table->id][property.name] = {std::move(kinds),
-                                           planned_spelling(load, plan, *table, property.name)};
+      if (spellings.empty()) spellings = planned_spellings(load, plan, *table);
+      tables_[table->id][property.name] = {std::move(kinds), spellings[i]};
     }
   }
 }

@@ -2,6 +2,7 @@
 #include "formats/input/tabular/option_use.h"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -16,13 +17,13 @@ namespace braid::tabular {
 namespace {
 
 /// Skipping a column of the plan says that this copy of the table may lack it.
-bool is_named_in_plan(const InputPlan* plans, const std::string& column) {
-  if (plans == nullptr) return false;
-  return std::ranges::any_of(plans->declarations, [&](const schema::NamedDeclaration& plan) {
-    return std::ranges::any_of(plan.clauses, [&](const schema::LoadClause& clause) {
-      return std::ranges::count(clause.arguments, column) > 0;
-    });
-  });
+std::set<std::string_view> names_in_plans(const InputPlan& plans) {
+  std::set<std::string_view> names;
+  for (const schema::NamedDeclaration& plan : plans.declarations) {
+    for (const schema::LoadClause& clause : plan.clauses)
+      names.insert(clause.arguments.begin(), clause.arguments.end());
+  }
+  return names;
 }
 
 Error option_without_effect(const std::string& option, const std::string& file) {
@@ -44,26 +45,41 @@ class OptionUse::WatchedTable final : public WrappedTable {
         owner_(owner) {}
 
   std::unique_ptr<Chunk> wrap(std::unique_ptr<Chunk> chunk) override {
-    for (const Option& option : options_) {
-      Use& use = owner_.uses_[option];
-      if (use.is_used || chunk->columns().empty()) continue;
-      use.is_used = has_column_for_option(chunk->columns(), option.second);
-      if (!use.is_used && !use.miss) use.miss = missing_column(option, chunk->columns());
-    }
+    std::erase_if(options_, [&](const Option& option) { return owner_.uses_[option].is_used; });
+    if (!options_.empty() && !chunk->columns().empty()) find_columns(chunk->columns());
     // Only the chunks of JSON differ in their columns.
     if (!chunk->is_json()) options_.clear();
     return chunk;
   }
 
  private:
-  Error missing_column(const Option& option, const Columns& columns) const {
+  void find_columns(const Columns& columns) {
+    std::vector<std::string> wanted;
+    wanted.reserve(options_.size());
+    for (const Option& option : options_) wanted.push_back(option.second);
+    const std::vector<bool> is_found = has_columns_for_options(columns, wanted);
+    std::string listed;
+    for (std::size_t i = 0; i < options_.size(); ++i) {
+      Use& use = owner_.uses_[options_[i]];
+      use.is_used = is_found[i];
+      if (use.is_used || use.miss) continue;
+      if (listed.empty()) listed = list_of(columns);
+      use.miss = missing_column(options_[i], listed);
+    }
+  }
+
+  static std::string list_of(const Columns& columns) {
     std::vector<std::string> names;
     names.reserve(columns.size());
     for (const Column& column : columns)
       names.push_back(column.name.empty() ? std::to_string(names.size() + 1) : column.name);
+    return quoted_names(names);
+  }
+
+  Error missing_column(const Option& option, const std::string& columns) const {
     return Error(ErrorCode::bad_request,
                  fmt::format("{} names the column `{}`, which no input has; the columns are {}",
-                             option.first, excerpt_of(option.second), quoted_names(names)))
+                             option.first, excerpt_of(option.second), columns))
         .with("file", file_)
         .with("field", option.second)
         .with("remedy", "correct the name, or remove the option");
@@ -130,8 +146,11 @@ std::unique_ptr<TableSource> OptionUse::watch(std::unique_ptr<TableSource> table
                                               const std::string& file, const InputOptions& options,
                                               const InputPlan* plans) {
   if (!options.type.empty()) uses_[{"<type>"_refs, options.type}].is_used = true;
-  for (const std::string& name : options.skip) {
-    if (is_named_in_plan(plans, name)) uses_[{"<skip_column>"_refs, name}].is_used = true;
+  if (plans != nullptr && !options.skip.empty()) {
+    const std::set<std::string_view> planned = names_in_plans(*plans);
+    for (const std::string& name : options.skip) {
+      if (planned.contains(name)) uses_[{"<skip_column>"_refs, name}].is_used = true;
+    }
   }
   std::vector<Option> all = column_options(options);
   if (all.empty()) return table;

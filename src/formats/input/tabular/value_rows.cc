@@ -253,13 +253,13 @@ columnar::PropertyType optional_type(columnar::ScalarKind kind) {
   return {.kind = kind, .enum_values = {}, .nullable = true};
 }
 
-bool is_unused_column(const std::string& name, const InputOptions& options) {
-  if (std::ranges::count(options.skip, name) == 0) return false;
+bool UnusedColumns::contains(const std::string& name) const {
+  if (!skipped_.contains(name)) return false;
   const auto may_name_it = [&](const std::string& other) {
     return base::is_digits(other) || match_key(other) == match_key(name);
   };
-  return !may_name_it(options.id_column) && !may_name_it(options.from_column) &&
-         !may_name_it(options.to_column);
+  return !may_name_it(options_.id_column) && !may_name_it(options_.from_column) &&
+         !may_name_it(options_.to_column);
 }
 
 std::string table_source_name(const std::string& file, std::string table) {

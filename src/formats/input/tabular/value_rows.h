@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,8 +54,20 @@ class ValueTally {
 };
 
 columnar::PropertyType optional_type(columnar::ScalarKind kind);
-/// Whether the options leave the column out, so that its values need not be valid.
-bool is_unused_column(const std::string& name, const InputOptions& options);
+
+/// The columns that the options leave out, so that their values need not be valid.
+class UnusedColumns {
+ public:
+  /// The options outlive it.
+  explicit UnusedColumns(const InputOptions& options)
+      : options_(options), skipped_(options.skip.begin(), options.skip.end()) {}
+
+  bool contains(const std::string& name) const;
+
+ private:
+  const InputOptions& options_;
+  std::set<std::string_view> skipped_;
+};
 /// TableInfo::source_name.
 std::string table_source_name(const std::string& file, std::string table);
 /// The first few names in backquotes, and the number of the others.

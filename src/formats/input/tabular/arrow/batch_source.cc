@@ -2,6 +2,7 @@
 #include "formats/input/tabular/arrow/batch_source.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -111,19 +112,36 @@ const Field* find_unsupported(const Field& field) {
   return nullptr;
 }
 
-bool is_requested(const std::string& name, const InputOptions& options) {
-  const auto matches = [&](const std::string& other) { return base::same_name(name, other); };
-  return matches(options.id_column) || matches(options.from_column) || matches(options.to_column) ||
-         std::ranges::any_of(options.rename, [&](const auto& pair) { return matches(pair.first); });
-}
+/// The columns that InputOptions::skip names, unless another option needs them.
+class SkippedFields {
+ public:
+  SkippedFields(const std::vector<Field>& fields, const InputOptions& options) {
+    if (options.skip.empty()) return;
+    std::set<std::string_view> names;
+    for (const Field& field : fields) names.insert(field.name);
+    for (const std::string& name : options.skip) {
+      if (names.contains(name)) {
+        exact_.insert(name);
+      } else {
+        in_any_case_.insert(base::lower_case(name));
+      }
+    }
+    for (const std::string& name : {options.id_column, options.from_column, options.to_column})
+      requested_.insert(base::lower_case(name));
+    for (const auto& [name, target] : options.rename) requested_.insert(base::lower_case(name));
+  }
 
-bool is_skipped(const std::string& name, const std::vector<Field>& fields,
-                const InputOptions& options) {
-  return std::ranges::any_of(options.skip, [&](const std::string& skip) {
-    return skip == name ||
-           (base::same_name(skip, name) && std::ranges::count(fields, skip, &Field::name) == 0);
-  });
-}
+  bool contains(const std::string& name) const {
+    const std::string lower = base::lower_case(name);
+    return (exact_.contains(name) || in_any_case_.contains(lower)) && !requested_.contains(lower);
+  }
+
+ private:
+  std::set<std::string> exact_;
+  /// Both in lower case.
+  std::set<std::string> in_any_case_;
+  std::set<std::string> requested_;
+};
 
 struct Selection {
   struct Origin {
@@ -141,15 +159,15 @@ struct Selection {
   std::optional<RangeIndex> range = {};
 };
 
-void add_range_index(const BatchReader& reader, const InputOptions& options, Selection& selection) {
+void add_range_index(const BatchReader& reader, const InputOptions& options,
+                     const SkippedFields& skipped, Selection& selection) {
   auto range = named_range_index(reader.pandas_metadata());
   if (!range || std::ranges::count(reader.fields(), range->name, &Field::name) > 0) return;
   selection.columns.push_back({.name = range->name,
                                .type = property_type_of({.kind = Kind::kSigned, .width = 8}),
                                .values = options.values});
   selection.origins.emplace_back();
-  if (is_requested(range->name, options) || !is_skipped(range->name, reader.fields(), options))
-    selection.range = std::move(range);
+  if (!skipped.contains(range->name)) selection.range = std::move(range);
 }
 
 /// Other programs keep pandas' metadata when they add or remove rows.
@@ -408,10 +426,11 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
                                                const Input& input) {
   const std::vector<Field>& fields = reader->fields();
   Selection selection = {.file = input.name, .row_bytes_max = input.record_bytes_max};
+  const SkippedFields skipped(fields, input.options);
   std::vector<bool> is_needed(fields.size());
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const Field& field = fields[i];
-    if (!is_requested(field.name, input.options) && is_skipped(field.name, fields, input.options)) {
+    if (skipped.contains(field.name)) {
       selection.columns.push_back({.name = field.name});
       selection.origins.emplace_back();
       continue;
@@ -436,7 +455,7 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
                                  .is_json = type && type->kind == ScalarKind::json,
                                  .is_extended = !field.extended_type.empty()});
   }
-  add_range_index(*reader, input.options, selection);
+  add_range_index(*reader, input.options, skipped, selection);
   if (const Status started = reader->start(is_needed); !started)
     return naming_file(started.error(), input.name);
   return std::make_unique<BatchSource>(std::move(reader), std::move(selection), input);

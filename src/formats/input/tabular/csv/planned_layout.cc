@@ -2,6 +2,7 @@
 #include "formats/input/tabular/csv/planned_layout.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "base/util/line_ends.h"
@@ -93,17 +94,17 @@ void adopt_dialect(std::string_view text, const Reading& planned, CsvOptions& op
 void replace_planned_names(const Reading& planned, std::vector<std::string>& names) {
   const std::vector<std::string>& given = planned.csv.columns;
   if (given.size() != planned.header.size()) return;
-  std::vector<bool> is_taken(given.size());
-  for (std::size_t column = 0; column < names.size(); ++column) {
+  std::map<std::string, std::set<std::size_t>> places;
+  for (std::size_t at = 0; at < given.size(); ++at)
+    places[match_key(planned.header[at])].insert(at);
+  for (std::size_t column = 0; column < names.size() && !given.empty(); ++column) {
     // A name may be empty or repeated, so the same place comes first.
-    const std::string key = match_key(names[column].empty() ? "#" : names[column]);
-    for (std::size_t step = 0; step < given.size(); ++step) {
-      const std::size_t at = (column + step) % given.size();
-      if (is_taken[at] || match_key(planned.header[at]) != key) continue;
-      names[column] = given[at];
-      is_taken[at] = true;
-      break;
-    }
+    std::set<std::size_t>& unused = places[match_key(names[column].empty() ? "#" : names[column])];
+    if (unused.empty()) continue;
+    auto at = unused.lower_bound(column % given.size());
+    if (at == unused.end()) at = unused.begin();
+    names[column] = given[*at];
+    unused.erase(at);
   }
 }
 

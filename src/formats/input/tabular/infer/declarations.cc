@@ -2,13 +2,14 @@
 // Writes what later loads must know of a survey as `load` declarations. Those that the graph has
 // only gain columns, references and what the files show of their layout.
 #include <algorithm>
+#include <iterator>
 
 #include <fmt/format.h>
 
 #include "base/util/utf8.h"
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/survey.h"
-#include "formats/input/tabular/mapping/binding.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_ids.h"
 #include "storage/schema/named_syntax.h"
@@ -23,6 +24,11 @@ bool is_declarable(const std::string& text) {
          base::utf8_end(text) == text.size();
 }
 
+bool is_valid_clause(const schema::LoadClause& clause, bool is_edge) {
+  return std::ranges::all_of(clause.arguments, is_declarable) &&
+         schema::problem_of(clause, is_edge).empty();
+}
+
 std::string type_word_of(const ColumnSurvey& column) {
   const columnar::PropertyType type = column.profile.type();
   if (column.profile.has_only_empty_lists() || column.field.declared == "point") return "any";
@@ -33,9 +39,10 @@ std::string type_word_of(const ColumnSurvey& column) {
   return column.is_text() ? "string" : "any";
 }
 
-void erase_clause(Declaration& plan, std::string_view word, const std::string& subject) {
+void erase_clauses(Declaration& plan, std::string_view word,
+                   const std::set<std::string>& subjects) {
   std::erase_if(plan.clauses, [&](const schema::LoadClause& each) {
-    return each.word == word && each.arguments.front() == subject;
+    return each.word == word && subjects.contains(each.arguments.front());
   });
 }
 
@@ -45,30 +52,45 @@ const std::string& column_named(const TableSurvey& table, const std::string& nam
   return found == table.numbered_columns.end() ? name : found->second;
 }
 
+bool has_column_like(const TypeSurvey& type, const std::string& name) {
+  const auto found = type.columns_by_key.find(match_key(name));
+  return found != type.columns_by_key.end() && !found->second.empty();
+}
+
 /// A rename applies to all files of a load. This tells whether it gives the type no property,
 /// because the column is in other files.
 bool is_for_other_type(const TypeSurvey& type, const std::string& target) {
   const HeaderField field = parse_header_field(target);
-  return field.role == ColumnRole::kProperty &&
-         std::ranges::none_of(type.columns, [&](const ColumnSurvey& column) {
-           return column.field.key == match_key(field.name);
-         });
+  return field.role == ColumnRole::kProperty && !has_column_like(type, field.name);
 }
 
 /// A later load may state the type of a column.
 void add_stated_types(const TypeSurvey& type, const TableSurvey& table, Declaration& plan) {
+  std::set<std::string> renamed;
+  std::map<std::string, std::string> renamed_by_key;
+  const auto note = [&](const std::string& column) {
+    if (renamed.insert(column).second) renamed_by_key.try_emplace(match_key(column), column);
+  };
+  for (const auto& [word, arguments] : plan.clauses) {
+    if (word == "rename") note(arguments[0]);
+  }
+  // The last statement about a column counts.
+  std::vector<schema::LoadClause> stated;
+  std::map<std::string, std::size_t> positions;
+  std::set<std::string> replaced;
   for (const auto& [name, target] : table.options.rename) {
     if (parse_header_field(target).declared.empty() || is_for_other_type(type, target)) continue;
     std::string column = column_named(table, name);
-    for (const auto& [word, arguments] : plan.clauses) {
-      if (word == "rename" && !match_key(column).empty() &&
-          match_key(arguments[0]) == match_key(column) &&
-          schema::find_clause(&plan, word, column) == nullptr)
-        column = arguments[0];
-    }
-    erase_clause(plan, "rename", column);
-    declare_clause(plan, "rename", {column, target});
+    const auto alike = renamed_by_key.find(match_key(column));
+    if (!renamed.contains(column) && alike != renamed_by_key.end()) column = alike->second;
+    note(column);
+    if (!replaced.insert(column).second) stated[positions[column]].arguments.clear();
+    positions[column] = stated.size();
+    stated.push_back({"rename", {column, target}});
   }
+  std::erase_if(stated, [](const schema::LoadClause& each) { return each.arguments.empty(); });
+  erase_clauses(plan, "rename", replaced);
+  declare_clauses(plan, std::move(stated));
 }
 
 class DeclarationWriter {
@@ -103,18 +125,13 @@ class DeclarationWriter {
         std::erase_if(plan.clauses, [](const auto& clause) { return clause.word == "match"; });
         declare_clause(plan, "match", identity_of(type));
       }
-      for (const Reference& each : type.references) add_reference(each, plan);
+      std::vector<schema::LoadClause> references;
+      for (const Reference& each : type.references) add_reference(each, plan, references);
+      declare_clauses(plan, std::move(references));
       if (!survey_.is_schemaless || survey_.table_of(type).has_row_types ||
           survey_.table_of(type).states_ids)
         continue;
-      for (const ColumnSurvey& column : type.columns) {
-        if (!column.is_property && !is_edge_id(type, column)) continue;
-        if (type_word_of(column) == "boolean" &&
-            schema::find_clause(&plan, "column", column.field.name) == nullptr)
-          declare_clause(plan, "guessed", {column.field.name, "Bool"});
-        if (column.field.is_requested) erase_clause(plan, "column", column.field.name);
-        declare_clause(plan, "column", {column.field.name, type_word_of(column)});
-      }
+      describe_columns(type, plan);
     }
     for (const TypeSurvey& type : survey_.types) {
       if (type.is_stored || type.tables.empty() || type.plan != nullptr) continue;
@@ -122,10 +139,8 @@ class DeclarationWriter {
       if (type.key != nullptr && (survey_.is_schemaless || is_added(type)))
         add_stored_references(type);
     }
-    for (const auto& [type, notes] : survey_.notes) {
-      for (const auto& [word, arguments] : notes)
-        declare_clause(plan_of(type.first, type.second), word, arguments);
-    }
+    for (const auto& [type, notes] : survey_.notes)
+      declare_clauses(plan_of(type.first, type.second), notes);
     SchemaProposal& proposal = survey_.proposal;
     for (const Declaration& plan : plans_) {
       if (!plan.clauses.empty()) proposal.declarations += schema::print(plan) + '\n';
@@ -153,6 +168,23 @@ class DeclarationWriter {
     // They would replace those that another commit stores meanwhile.
     std::erase_if(plan.clauses, schema::is_note);
     return plan;
+  }
+
+  void describe_columns(const TypeSurvey& type, Declaration& plan) const {
+    const PlanIndex stored(&plan);
+    std::vector<schema::LoadClause> clauses;
+    std::set<std::string> replaced;
+    for (const ColumnSurvey& column : type.columns) {
+      if (!column.is_property && !is_edge_id(type, column)) continue;
+      const std::string& name = column.field.name;
+      const std::string word = type_word_of(column);
+      if (word == "boolean" && stored.find("column", name) == nullptr)
+        clauses.push_back({"guessed", {name, "Bool"}});
+      if (column.field.is_requested) replaced.insert(name);
+      clauses.push_back({"column", {name, word}});
+    }
+    erase_clauses(plan, "column", replaced);
+    declare_clauses(plan, std::move(clauses));
   }
 
   /// Whether a table of this load names the nodes in these edges by their new key.
@@ -212,21 +244,23 @@ class DeclarationWriter {
     if (stored_.graph == nullptr && type.is_edge && std::ranges::all_of(type.tables, is_undirected))
       declare_clause(plan, "undirected");
     const std::string& label = plan.labels.front();
-    const Declaration* const stored = schema::find_plan(stored_.declarations, type.is_edge, label);
+    const PlanIndex stored(schema::find_plan(stored_.declarations, type.is_edge, label));
+    const schema::RecordType* record = typed_ == nullptr ? nullptr : typed_->node_type(label);
+    if (typed_ != nullptr && type.is_edge) record = typed_->edge_type(label);
+    const PropertyIndex properties(record);
+    std::vector<schema::LoadClause> units;
     for (const ColumnSurvey& column : type.columns) {
       const std::string unit = column.profile.unit();
       if (unit.empty() || (stored_.graph != nullptr && !column.is_new)) continue;
       std::string name = survey_.is_schemaless ? column.field.name : column.property;
       if (typed_ != nullptr) {
-        const schema::RecordType* record = typed_->node_type(label);
-        if (type.is_edge) record = typed_->edge_type(label);
-        const auto index = property_of_column(*record, column.field.name);
+        const auto index = properties.find(column.field.name);
         if (!index || !columnar::is_numeric(record->properties[*index].type.kind)) continue;
         name = record->properties[*index].name;
       }
-      if (schema::find_clause(stored, "unit", name) == nullptr)
-        declare_clause(plan, "unit", {name, unit});
+      if (stored.find("unit", name) == nullptr) units.push_back({"unit", {name, unit}});
     }
+    declare_clauses(plan, std::move(units));
   }
 
   void describe_files(const TypeSurvey& type, bool is_first, Declaration& plan) const {
@@ -354,25 +388,25 @@ class DeclarationWriter {
     const TableSurvey& table = survey_.tables[index];
     const auto counts = [&](const std::string& column) {
       return index == *type.tables.begin() ||
-             (!column.starts_with('#') &&
-              std::ranges::none_of(type.columns, [&](const ColumnSurvey& each) {
-                return each.field.key == match_key(column);
-              }));
+             (!column.starts_with('#') && !has_column_like(type, column));
     };
+    std::vector<schema::LoadClause> clauses;
     for (const auto& [name, property] : table.options.rename) {
       const std::string& column = column_named(table, name);
       if (is_for_other_type(type, property)) continue;
       if (counts(column) && (index == *type.tables.begin() ||
                              parse_header_field(property).role == ColumnRole::kProperty))
-        declare_clause(plan, "rename", {column, property});
+        clauses.push_back({"rename", {column, property}});
     }
     for (const std::string& name : table.options.skip) {
       const std::string& column = column_named(table, name);
-      if (counts(column)) declare_clause(plan, "skip", {column});
+      if (counts(column)) clauses.push_back({"skip", {column}});
     }
+    declare_clauses(plan, std::move(clauses));
   }
 
-  void add_reference(const Reference& reference, Declaration& plan) const {
+  void add_reference(const Reference& reference, const Declaration& plan,
+                     std::vector<schema::LoadClause>& out) const {
     const std::string target = label_of(survey_.types[reference.type]);
     if (typed_ != nullptr &&
         find_edge_table(*typed_, reference.name, plan.labels.front(), target) == nullptr)
@@ -380,11 +414,11 @@ class DeclarationWriter {
     const ColumnSurvey& column = *reference.column;
     std::vector<std::string> arguments = {reference.name, target, column.field.name};
     for (const ColumnSurvey* each : reference.further) arguments.push_back(each->field.name);
-    declare_clause(plan, "reference", std::move(arguments));
+    out.push_back({"reference", std::move(arguments)});
     if (reference.is_by_column)
-      declare_clause(plan, "target", {reference.name, reference.key->field.name});
+      out.push_back({"target", {reference.name, reference.key->field.name}});
     if (reference.is_list && column.is_text())
-      declare_clause(plan, "split", {column.field.name, std::string(1, column.separator)});
+      out.push_back({"split", {column.field.name, std::string(1, column.separator)}});
   }
 
   /// A file of nodes that was named again with --foreign-key.
@@ -440,13 +474,13 @@ class DeclarationWriter {
       std::vector<std::string> names;
       names.reserve(each.columns.size());
       for (const ColumnSurvey& column : each.columns) names.push_back(column.field.name);
+      std::ranges::sort(names);
       return names;
     };
     std::string other;
     for (const TypeSurvey& earlier : survey_.types) {
       if (&earlier == &type || !other.empty()) break;
-      if (may_be_parts(type.name, earlier.name) &&
-          std::ranges::is_permutation(names_of(type), names_of(earlier)))
+      if (may_be_parts(type.name, earlier.name) && names_of(type) == names_of(earlier))
         other = earlier.name;
     }
     for (const Declaration& stored : stored_.declarations) {
@@ -456,8 +490,9 @@ class DeclarationWriter {
     }
     for (std::size_t i = 0; is_added(type) && i < stored_.graph->node_types().size(); ++i) {
       const schema::NodeType& stored = stored_.graph->node_types()[i];
+      const PropertyIndex properties(&stored);
       const auto has_it = [&](const std::string& name) {
-        return property_of_column(stored, name).has_value();
+        return properties.find(name).has_value();
       };
       if (may_be_parts(type.name, stored.name) && std::ranges::all_of(names_of(type), has_it))
         other = stored.name;
@@ -478,9 +513,29 @@ class DeclarationWriter {
 void declare_clause(schema::NamedDeclaration& plan, std::string word,
                     std::vector<std::string> arguments) {
   schema::LoadClause clause{std::move(word), std::move(arguments)};
-  if (std::ranges::all_of(clause.arguments, is_declarable) &&
-      schema::problem_of(clause, plan.is_edge).empty())
-    schema::add_clause(plan, std::move(clause));
+  if (is_valid_clause(clause, plan.is_edge)) schema::add_clause(plan, std::move(clause));
+}
+
+void declare_clauses(schema::NamedDeclaration& plan, std::vector<schema::LoadClause> clauses) {
+  using Matter = std::pair<std::string, std::string>;
+  const auto matter_of = [](const schema::LoadClause& each) {
+    return Matter(each.word, each.arguments.empty() ? "" : each.arguments.front());
+  };
+  if (clauses.empty()) return;
+  std::set<Matter> decided;
+  for (const schema::LoadClause& each : plan.clauses) decided.insert(matter_of(each));
+  std::map<std::string, std::vector<schema::LoadClause>> by_word;
+  for (schema::LoadClause& each : clauses) {
+    if (is_valid_clause(each, plan.is_edge) && decided.insert(matter_of(each)).second)
+      by_word[each.word].push_back(std::move(each));
+  }
+  // add_clause() finds the place of the first clause of each word, and the others follow it.
+  for (auto& [word, added] : by_word) {
+    if (!schema::add_clause(plan, added.front())) continue;
+    plan.clauses.insert(std::ranges::find(plan.clauses, added.front()) + 1,
+                        std::make_move_iterator(added.begin() + 1),
+                        std::make_move_iterator(added.end()));
+  }
 }
 
 void declare_new_key(const TypeSurvey& type, schema::NamedDeclaration& plan) {
@@ -498,12 +553,18 @@ void declare_new_key(const TypeSurvey& type, schema::NamedDeclaration& plan) {
   declare_clause(plan, "former_key", std::move(former));
 }
 
+std::set<std::string> planned_column_keys(const schema::NamedDeclaration* plan) {
+  std::set<std::string> keys;
+  if (plan == nullptr) return keys;
+  for (const auto& [word, arguments] : plan->clauses) {
+    if (word == "plain" || (word == "reference" && arguments.size() == 3))
+      keys.insert(match_key(arguments.back()));
+  }
+  return keys;
+}
+
 bool is_planned_column(const schema::NamedDeclaration* plan, const std::string& column) {
-  return plan != nullptr && std::ranges::any_of(plan->clauses, [&](const schema::LoadClause& each) {
-           return (each.word == "plain" ||
-                   (each.word == "reference" && each.arguments.size() == 3)) &&
-                  match_key(each.arguments.back()) == match_key(column);
-         });
+  return planned_column_keys(plan).contains(match_key(column));
 }
 
 void write_declarations(Survey& survey) { DeclarationWriter(survey).run(); }

@@ -10,6 +10,7 @@
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "storage/schema/evolution.h"
 #include "storage/schema/printer.h"
@@ -67,6 +68,7 @@ class SchemaGrower {
       }
     }
     for (const TypeSurvey& type : survey_.types) BRAID_TRY(add_foreign_keys(type));
+    list_references();
     while (!text_keys_.empty()) {
       const Change key = text_keys_.back();
       text_keys_.pop_back();
@@ -94,6 +96,29 @@ class SchemaGrower {
     std::string file;
     std::string column;
   };
+
+  /// What is looked up for each column of a stored type.
+  struct Lookups {
+    const schema::NamedDeclaration* plan = nullptr;
+    PlanIndex clauses;
+    PropertyIndex properties;
+    /// The position of each property in the type's declaration in `document_`.
+    std::map<std::string, std::size_t> declared = {};
+  };
+
+  Lookups& lookups_of(bool is_edge, const schema::RecordType& type) {
+    if (const auto found = lookups_.find(&type); found != lookups_.end()) return found->second;
+    const auto* const plan = schema::find_plan(plan_, is_edge, type.name);
+    return lookups_.emplace(&type, Lookups{plan, PlanIndex(plan), PropertyIndex(&type)})
+        .first->second;
+  }
+
+  std::map<std::string, std::size_t>& declared_in(bool is_edge, const schema::RecordType& type) {
+    std::map<std::string, std::size_t>& positions = lookups_of(is_edge, type).declared;
+    const auto& all = properties_of(is_edge, type.name);
+    for (std::size_t i = positions.size(); i < all.size(); ++i) positions[all[i].name.text] = i;
+    return positions;
+  }
 
   void note(bool is_edge, const std::string& type, schema::LoadClause clause) {
     survey_.notes[{is_edge, type}].push_back(std::move(clause));
@@ -200,7 +225,7 @@ class SchemaGrower {
     const bool may_grow = is_inferred(plan_, type.is_edge, stored.name);
     for (const ColumnSurvey& column : type.columns) {
       if (column.property.empty() || type.tables.empty()) continue;
-      if (const auto index = property_of_column(stored, column.field.name)) {
+      if (const auto index = lookups_of(type.is_edge, stored).properties.find(column.field.name)) {
         BRAID_TRY(revise_property(type, column, stored, *index));
       } else if (may_grow && needs_property(type, column, stored)) {
         add_property(type, column, stored);
@@ -251,16 +276,17 @@ class SchemaGrower {
 
   void add_property(const TypeSurvey& type, const ColumnSurvey& column,
                     const schema::RecordType& stored) {
-    const auto name_of = [](const schema::PropertyDeclaration& each) { return each.name.text; };
-    schema::PropertyDeclaration added =
-        *std::ranges::find(type.is_edge ? proposed<schema::EdgeDeclaration>(type.name).properties
-                                        : proposed<schema::NodeDeclaration>(type.name).properties,
-                           column.property, name_of);
+    const auto& candidates = type.is_edge ? proposed<schema::EdgeDeclaration>(type.name).properties
+                                          : proposed<schema::NodeDeclaration>(type.name).properties;
+    // The proposal has no interfaces, so its properties stand in the order of their declarations.
+    const schema::RecordType* record = proposed_.node_type(type.name);
+    if (type.is_edge) record = proposed_.edge_type(type.name);
+    schema::PropertyDeclaration added = candidates[*record->property_index(column.property)];
     added.type.nullable = true;
     std::erase_if(added.annotations,
                   [](const schema::Annotation& each) { return each.name.text == "key"; });
-    std::vector<schema::PropertyDeclaration>& all = properties_of(type.is_edge, stored.name);
-    for (int number = 2; std::ranges::count(all, added.name.text, name_of) > 0; ++number)
+    const auto& taken = declared_in(type.is_edge, stored);
+    for (int number = 2; taken.contains(added.name.text); ++number)
       added.name.text = column.property + '_' + std::to_string(number);
     if (added.name.text != column.property && added.annotations.empty()) {
       schema::Annotation& description = added.annotations.emplace_back();
@@ -271,16 +297,16 @@ class SchemaGrower {
     report(fmt::format("added {}.{} to the schema, as {}", stored.name, added.name.text,
                        schema::guess_word(column.profile.type())),
            column.file, column.field.column);
-    all.push_back(std::move(added));
+    properties_of(type.is_edge, stored.name).push_back(std::move(added));
   }
 
   Status revise_property(const TypeSurvey& type, const ColumnSurvey& column,
                          const schema::RecordType& stored, std::size_t index) {
-    const auto* const plan = schema::find_plan(plan_, type.is_edge, stored.name);
-    const schema::Guess guess = schema::guess_of(plan, stored, index);
+    const Lookups& lookups = lookups_of(type.is_edge, stored);
+    const schema::Guess guess = lookups.clauses.guess_of(stored, index);
     const Change change{type.is_edge, stored, index, column.file, column.field.column};
-    if (guess == schema::Guess::kEmpty) return revise_empty(change, column, *plan);
-    if (const Status fits = check_stated_type(plan, stored, index, column.field); !fits)
+    if (guess == schema::Guess::kEmpty) return revise_empty(change, column, lookups);
+    if (const Status fits = check_stated_type(lookups.plan, stored, index, column.field); !fits)
       return naming_file(fits.error(), column.file);
     const schema::Property& property = stored.properties[index];
     if (guess == schema::Guess::kNone || column.profile.is_blank() ||
@@ -306,10 +332,9 @@ class SchemaGrower {
   }
 
   /// The property is text only because its column had no value, or its lists no element.
-  Status revise_empty(const Change& change, const ColumnSurvey& column,
-                      const schema::NamedDeclaration& plan) {
+  Status revise_empty(const Change& change, const ColumnSurvey& column, const Lookups& lookups) {
     const schema::Property& property = change.type.properties[change.property];
-    const std::string& was = schema::find_clause(&plan, "guessed", property.name)->arguments[1];
+    const std::string& was = lookups.clauses.find("guessed", property.name)->arguments[1];
     const std::string word = schema::guess_word(property.type);
     const std::string own = guess_for(column);
     const auto settle = [&](const std::string& guess) -> Status {
@@ -328,11 +353,12 @@ class SchemaGrower {
     if (was == schema::kEmptyListsGuess)
       return widen(change, column.profile.type(), "values that are not lists of text");
     if (was == schema::kBlankGuess) {
-      const auto problem = empty_guess_problem(&plan, change.type, change.property, column.field);
+      const auto problem =
+          empty_guess_problem(lookups.clauses, change.type, change.property, column.field);
       return column_error(ErrorCode::type_error, problem.message, change.column, problem.remedy)
           .with("file", change.file);
     }
-    const Status fits = check_stated_type(&plan, change.type, change.property, column.field);
+    const Status fits = check_stated_type(lookups.plan, change.type, change.property, column.field);
     if (!fits) return naming_file(fits.error(), change.file);
     survey_.warn("mixed_values",
                  fmt::format("the values are stored as text, because {}.{} already holds text",
@@ -356,18 +382,27 @@ class SchemaGrower {
 
   /// An integer would no longer equal the key that it refers to.
   void widen_foreign_keys(const Change& key) {
+    for (const auto& [owner, clause] : references_) {
+      const std::vector<std::string>& arguments = clause->arguments;
+      if (arguments[1] != key.type.name) continue;
+      const Lookups& lookups = lookups_of(false, *owner);
+      const auto at = referred_member(key, lookups.clauses.find("target", arguments[0]));
+      if (!at || *at + 2 >= arguments.size()) continue;
+      const auto index = lookups.properties.find(arguments[*at + 2]);
+      if (!index || lookups.clauses.guess_of(*owner, *index) != schema::Guess::kType) continue;
+      const PropertyType& was = owner->properties[*index].type;
+      if (columnar::is_integer(was.kind))
+        apply({false, *owner, *index, key.file, key.column},
+              {.shape = was.shape, .enum_values = {}}, "it refers to " + key.type.name);
+    }
+  }
+
+  void list_references() {
     for (const schema::NamedDeclaration& plan : plan_) {
       const schema::NodeType* const owner = graph_->node_type(plan.labels.front());
-      for (const auto& [word, arguments] : plan.clauses) {
-        if (word != "reference" || owner == nullptr || arguments[1] != key.type.name) continue;
-        const auto at = referred_member(key, schema::find_clause(&plan, "target", arguments[0]));
-        if (!at || *at + 2 >= arguments.size()) continue;
-        const auto index = property_of_column(*owner, arguments[*at + 2]);
-        if (!index || schema::guess_of(&plan, *owner, *index) != schema::Guess::kType) continue;
-        const PropertyType& was = owner->properties[*index].type;
-        if (columnar::is_integer(was.kind))
-          apply({false, *owner, *index, key.file, key.column},
-                {.shape = was.shape, .enum_values = {}}, "it refers to " + key.type.name);
+      for (const schema::LoadClause& clause : plan.clauses) {
+        if (clause.word == "reference" && owner != nullptr)
+          references_.emplace_back(owner, &clause);
       }
     }
   }
@@ -377,8 +412,7 @@ class SchemaGrower {
     const bool is_key = change.type.is_key_member(change.property);
     // As text, the stored amounts would lack their unit.
     const bool has_unit =
-        schema::find_clause(schema::find_plan(plan_, change.is_edge, change.type.name), "unit",
-                            property.name) != nullptr;
+        lookups_of(change.is_edge, change.type).clauses.find("unit", property.name) != nullptr;
     // Only a document holds both lists and other values.
     PropertyType last;
     if (property.type.shape == columnar::Shape::list) last.kind = columnar::ScalarKind::json;
@@ -409,8 +443,10 @@ class SchemaGrower {
     const schema::Property& property = change.type.properties[change.property];
     if (!changed_.insert(&property).second) return;
     if (!change.is_edge && wider == PropertyType()) text_keys_.push_back(change);
-    for (schema::PropertyDeclaration& each : properties_of(change.is_edge, change.type.name)) {
-      if (each.name.text != property.name) continue;
+    const auto& declared = declared_in(change.is_edge, change.type);
+    if (const auto at = declared.find(property.name); at != declared.end()) {
+      schema::PropertyDeclaration& each =
+          properties_of(change.is_edge, change.type.name)[at->second];
       each.type.kind = wider.kind;
       each.type.shape = wider.shape;
       each.type.vector_size = wider.vector_size;
@@ -443,11 +479,11 @@ class SchemaGrower {
   }
 
   /// A foreign key that the stored rows could have had is one that the user has removed.
-  Result<bool> is_new_reference(const TypeSurvey& type, const Reference& reference) const {
+  Result<bool> is_new_reference(const TypeSurvey& type, const Reference& reference) {
     if (new_.contains(&type)) return true;
     const schema::NodeType* const stored = find_node_type(*graph_, type.name);
     if (stored == nullptr || !is_inferred(plan_, false, stored->name)) return false;
-    const auto index = property_of_column(*stored, reference.column->field.name);
+    const auto index = lookups_of(false, *stored).properties.find(reference.column->field.name);
     if (!index || new_.contains(&survey_.types[reference.type]) || reference.is_given) return true;
     if (!type.is_stored) return reference.column->is_new;
     BRAID_ASSIGN(const bool has_values, survey_.context.has_values(*stored, false, *index));
@@ -478,6 +514,9 @@ class SchemaGrower {
   const schema::Schema* graph_;
   schema::Document document_;
   std::set<const TypeSurvey*> new_;
+  std::map<const schema::RecordType*, Lookups> lookups_;
+  /// The `reference` clauses of the plan, each with its node type.
+  std::vector<std::pair<const schema::NodeType*, const schema::LoadClause*>> references_;
   std::set<std::string> added_edges_;
   std::set<const schema::Property*> changed_;
   /// The properties that have become text, until the foreign keys to them have followed.

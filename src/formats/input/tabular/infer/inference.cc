@@ -11,8 +11,8 @@
 #include "base/env/file_reader.h"
 #include "base/env/spool.h"
 #include "formats/input/tabular/infer/keys.h"
-#include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_mapper.h"
 
@@ -134,10 +134,12 @@ std::vector<const ColumnSurvey*> stored_key_of(const schema::NodeType* declared,
   const bool is_keyed = declared != nullptr && declared->is_keyed();
   const auto planned = schema::arguments_of(type.plan, "key");
   std::vector<const ColumnSurvey*> key(is_keyed ? declared->key.size() : planned.size());
+  const PropertyIndex properties(declared);
   for (std::size_t i = 0; i < key.size(); ++i) {
+    const std::string wanted = is_keyed ? "" : match_key(planned[i]);
     for (const ColumnSurvey& column : type.columns) {
-      if (is_keyed ? property_of_column(*declared, column.field.name) == declared->key[i].property
-                   : column.field.key == match_key(planned[i]))
+      if (is_keyed ? properties.find(column.field.name) == declared->key[i].property
+                   : column.field.key == wanted)
         key[i] = &column;
     }
   }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "formats/input/tabular/infer/survey.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/row_ids.h"
 #include "formats/input/tabular/row_mapper.h"
 
@@ -117,6 +118,7 @@ class TablePlanner {
 
   /// A schemaless load would take the types of CSV columns from the first rows.
   void declare_columns(const TypeSurvey& type, InputOptions& options) const {
+    const PlanIndex clauses(type.plan);
     for (const ColumnSurvey& column : type.columns) {
       const std::string spelling = spelling_of(column);
       if (!column.is_property || spelling.empty() || column.field.role != ColumnRole::kProperty ||
@@ -124,8 +126,7 @@ class TablePlanner {
         continue;
       const std::string declared =
           table_.header.empty() || table_.has_row_types ? "" : column.profile.declaration();
-      const schema::LoadClause* const planned =
-          schema::find_clause(type.plan, "column", column.field.name);
+      const schema::LoadClause* const planned = clauses.find("column", column.field.name);
       if (planned != nullptr && planned->arguments[1] != "any" &&
           (planned->arguments[1] != declared || column.profile.is_written()))
         continue;

@@ -2,16 +2,18 @@
 // Adds the rows of one table to a survey.
 #include <algorithm>
 #include <span>
+#include <unordered_set>
 
 #include "base/util/ascii.h"
 #include "formats/input/tabular/cell_value.h"
+#include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/keys.h"
-#include "formats/input/tabular/json/json_chunk.h"
-#include "formats/input/tabular/mapping/binding.h"
+#include "formats/input/tabular/infer/stored_columns.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
+#include "formats/input/tabular/mapping/header_index.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_ids.h"
@@ -103,6 +105,10 @@ class InputSurveyor {
     TypeSurvey* type = nullptr;
     /// For each column of the chunk; nullptr until it is needed.
     std::vector<ColumnSurvey*> columns;
+    std::unordered_set<const ColumnSurvey*> bound;
+    /// An unnamed column continues none of the type's columns before this one.
+    std::size_t next_position = 0;
+    std::optional<StoredColumns> stored;
   };
 
   bool is_node_name(std::span<const std::string> words) const {
@@ -158,23 +164,24 @@ class InputSurveyor {
   std::string spelling_of(std::size_t index) const {
     if (index == kNoColumn) return {};
     const std::string& name = header_.fields[index].column;
-    const auto first = std::ranges::find_if(header_.fields, [&](const HeaderField& field) {
-      return field.column == name || field.name == name;
-    });
-    return &*first == &header_.fields[index] ? name : '#' + std::to_string(index + 1);
+    return fields_.named(name) == index ? name : '#' + std::to_string(index + 1);
   }
 
-  void name_numbered_column(const std::string& name) {
-    if (std::ranges::count(header_.fields, name, &HeaderField::column) > 0) return;
-    for (std::size_t i = 0; i < header_.fields.size() && base::is_digits(name); ++i) {
-      if (name == std::to_string(i + 1)) table_.numbered_columns.try_emplace(name, spelling_of(i));
+  void name_numbered_columns() {
+    std::set<std::string> names(options_.skip.begin(), options_.skip.end());
+    for (const auto& [name, property] : options_.rename) names.insert(name);
+    if (names.empty()) return;
+    for (const HeaderField& field : header_.fields) names.erase(field.column);
+    for (std::size_t i = 0; i < header_.fields.size(); ++i) {
+      if (const std::string number = std::to_string(i + 1); names.contains(number))
+        table_.numbered_columns.try_emplace(number, spelling_of(i));
     }
   }
 
   void describe_table() {
+    fields_ = HeaderIndex(header_.fields);
     if (header_.fields.empty()) return;
-    for (const auto& [name, property] : options_.rename) name_numbered_column(name);
-    for (const std::string& name : options_.skip) name_numbered_column(name);
+    name_numbered_columns();
     for (std::size_t i = 0; is_csv_ && i < columns_->size(); ++i)
       table_.header.push_back((*columns_)[i].name);
     for (std::size_t i = 0; !is_csv_ && !header_.is_json && i < columns_->size(); ++i) {
@@ -202,9 +209,10 @@ class InputSurveyor {
       return false;
     if (type.is_edge || header_.is_headerless || first.is_headerless)
       return first.role == table_.role || type.is_edge;
-    const auto shared = std::ranges::count_if(type.columns, [&](const ColumnSurvey& column) {
-      return std::ranges::count(header_.fields, column.field.key, &HeaderField::key) > 0;
-    });
+    std::unordered_set<std::string_view> keys;
+    for (const HeaderField& field : header_.fields) keys.insert(field.key);
+    const auto shared = std::ranges::count_if(
+        type.columns, [&](const ColumnSurvey& column) { return keys.contains(column.field.key); });
     return first.role == table_.role
                ? shared * 2 >= std::min(std::ssize(type.columns), std::ssize(header_.fields))
                : shared == std::ssize(type.columns);
@@ -327,44 +335,25 @@ class InputSurveyor {
     return Unit{};
   }
 
-  ColumnSurvey* existing_column(std::size_t index) const {
+  ColumnSurvey* existing_column(std::size_t index) {
     const HeaderField& field = header_.fields[index];
-    const auto& bound = target_->columns;
-    ColumnSurvey* similar = nullptr;
-    for (ColumnSurvey& column : target_->type->columns) {
-      const bool is_positional = header_.is_headerless && field.is_unnamed;
-      if (column.field.name == field.name && !is_positional) return &column;
-      if (similar != nullptr || has_records_ || column.file == file_ ||
-          (column.field.key != field.key && !is_positional))
-        continue;
-      if (std::find(bound.begin(), bound.end(), &column) == bound.end() &&
-          (is_positional || header_.find(column.field.name) == kNoColumn ||
-           header_.find(column.field.name) == index))
-        similar = &column;
+    TypeSurvey& type = *target_->type;
+    const auto is_free = [&](const ColumnSurvey& column) {
+      return !has_records_ && column.file != file_ && !target_->bound.contains(&column);
+    };
+    if (header_.is_headerless && field.is_unnamed) {
+      std::size_t& at = target_->next_position;
+      while (at < type.columns.size() && !is_free(type.columns[at])) ++at;
+      return at < type.columns.size() ? &type.columns[at] : nullptr;
     }
-    return similar;
-  }
-
-  void compare_with_graph(const TypeSurvey& type, ColumnSurvey& column) const {
-    const InputPlan& stored = survey_.context.plan;
-    if (stored.graph == nullptr) return;
-    if (stored.graph->is_schemaless()) {
-      const auto* const clause = schema::find_clause(plan_, "column", column.field.name);
-      column.is_new = clause == nullptr || clause->arguments[1] == "any";
-      return;
+    if (const auto same = type.column_by_name.find(field.name); same != type.column_by_name.end())
+      return &type.columns[same->second];
+    for (const std::size_t at : type.columns_by_key[field.key]) {
+      if (!is_free(type.columns[at])) continue;
+      const std::size_t own = fields_.property(type.columns[at].field.name);
+      if (own == kNoColumn || own == index) return &type.columns[at];
     }
-    const NamedTypes named = find_types(*stored.graph, type.source_name);
-    const bool is_edge = type.is_edge || named.node == nullptr;
-    const schema::RecordType* record = named.node;
-    if (is_edge) record = named.edge;
-    const auto index =
-        record == nullptr ? std::nullopt : property_of_column(*record, column.field.name);
-    const schema::Guess guess =
-        index ? schema::guess_of(schema::find_plan(stored.declarations, is_edge, record->name),
-                                 *record, *index)
-              : schema::Guess::kNone;
-    column.is_new = !index || guess == schema::Guess::kEmpty;
-    if (guess == schema::Guess::kType) column.guessed = &record->properties[*index];
+    return nullptr;
   }
 
   Status bind(std::size_t index) {
@@ -372,21 +361,24 @@ class InputSurveyor {
     TypeSurvey& type = *target_->type;
     ColumnSurvey* column = existing_column(index);
     if (column == nullptr) {
-      if (type.columns.size() == kJsonColumnsMax) {
+      if (type.columns.size() == csv::kColumnsMax) {
         return Error(ErrorCode::resource_limit, "a type has too many different columns")
-            .with("limit", kJsonColumnsMax);
+            .with("limit", csv::kColumnsMax);
       }
+      type.column_by_name.try_emplace(field.name, type.columns.size());
+      type.columns_by_key[field.key].push_back(type.columns.size());
       column = &type.columns.emplace_back();
       column->field = field;
       column->file = file_;
-      compare_with_graph(type, *column);
+      if (!target_->stored) target_->stored.emplace(survey_.context.plan, plan_, type);
+      target_->stored->compare(*column);
       const bool may_identify = type.columns.size() <= kLeadingColumns ||
                                 key_name_rank(type, field) > 0 || is_id_name(field.name) ||
                                 !table_.info.primary_key.empty() || is_endpoint_name(field.key);
       const bool has_ids =
           type.is_edge || (table_.states_ids && header_.id != kNoColumn && !has_records_);
       column->is_tracked = has_ids ? field.key == "id" || index == header_.id : may_identify;
-    } else if (std::count(target_->columns.begin(), target_->columns.end(), column) > 0) {
+    } else if (target_->bound.contains(column)) {
       return column_error(ErrorCode::type_error, "two columns have the same name", field.column,
                           repeated_column_hint(index, field.name));
     }
@@ -396,6 +388,7 @@ class InputSurveyor {
     if (is_export_ && !read.type) column->is_exported = true;
     column->readings[index_] = {read.values.decimal_mark, read.values.date_order, read.has_commas};
     target_->columns[index] = column;
+    target_->bound.insert(column);
     return Unit{};
   }
 
@@ -532,6 +525,8 @@ class InputSurveyor {
   load::Warnings& warnings_;
   const schema::NamedDeclaration* plan_ = nullptr;
   TableHeader header_;
+  /// Of `header_`, from the time when its roles are settled.
+  HeaderIndex fields_;
   const Columns* columns_ = nullptr;
   /// The type of rows that name none, or of all rows if `is_forced_`.
   std::string name_;

@@ -66,9 +66,20 @@ void describe_layout(const TableSurvey& table, schema::NamedDeclaration& plan) {
   describe_header(table, plan);
 }
 
+/// Those in which some column of the type has numbers with a comma.
+std::set<std::size_t> tables_with_commas(const TypeSurvey& type) {
+  std::set<std::size_t> tables;
+  for (const ColumnSurvey& column : type.columns) {
+    for (const auto& [index, read] : column.readings) {
+      if (read.has_commas) tables.insert(index);
+    }
+  }
+  return tables;
+}
+
 /// The argument of `spelling`; empty if the table gives no cause for one.
-std::string spelling_in(const Survey& survey, const TypeSurvey& type, const ColumnSurvey& column,
-                        std::size_t index) {
+std::string spelling_in(const Survey& survey, const ColumnSurvey& column, std::size_t index,
+                        bool has_commas) {
   const TableSurvey& table = survey.tables[index];
   const ColumnSurvey::Spelling& read = column.readings.at(index);
   const columnar::ScalarKind kind = column.profile.type().kind;
@@ -81,10 +92,6 @@ std::string spelling_in(const Survey& survey, const TypeSurvey& type, const Colu
   if (!columnar::is_numeric(kind) || read.decimal_mark == 0) return {};
   if (read.decimal_mark == ',') return ",";
   // A point is the default where nothing suggests a comma.
-  const bool has_commas = std::ranges::any_of(type.columns, [&](const ColumnSurvey& other) {
-    const auto found = other.readings.find(index);
-    return found != other.readings.end() && found->second.has_commas;
-  });
   return has_commas || table.found.csv.delimiter == ';' ? "." : "";
 }
 
@@ -92,20 +99,24 @@ void describe_spellings(const Survey& survey, const TypeSurvey& type,
                         const std::set<std::size_t>& tables, schema::NamedDeclaration& plan) {
   if (tables.empty()) return;
   const bool has_order = schema::find_clause(&plan, "date_order") != nullptr;
+  const std::set<std::size_t> with_commas = tables_with_commas(type);
   std::set<std::string> marks;
+  std::vector<schema::LoadClause> spellings;
   for (const ColumnSurvey& column : type.columns) {
     std::set<std::string> words;
     for (const auto& [index, read] : column.readings) {
-      if (tables.contains(index)) words.insert(spelling_in(survey, type, column, index));
+      if (tables.contains(index))
+        words.insert(spelling_in(survey, column, index, with_commas.contains(index)));
     }
     std::erase_if(words, [&](const std::string& word) {
       return word.empty() || (has_order && word.size() > 1);
     });
-    if (words.size() == 1) declare_clause(plan, "spelling", {column.field.column, *words.begin()});
+    if (words.size() == 1) spellings.push_back({"spelling", {column.field.column, *words.begin()}});
     for (const std::string& word : words) {
       if (word.size() == 1) marks.insert(word);
     }
   }
+  declare_clauses(plan, std::move(spellings));
   const TableSurvey& table = survey.tables[*tables.begin()];
   if (const char given = table.options.values.decimal_mark) {
     declare_clause(plan, "decimal_mark", {std::string(1, given)});

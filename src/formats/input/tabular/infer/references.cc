@@ -20,6 +20,25 @@ constexpr std::uint64_t kTellingIntegers = 20;
 /// The same if they are exactly the values of a key.
 constexpr std::uint64_t kTellingSet = 5;
 
+/// A wide table may have thousands of unique columns, and each other column is compared with them.
+constexpr std::size_t kTargetColumnsMax = 64;
+
+/// For each type, its key and its first other unique columns, in their order.
+using TargetColumns = std::vector<std::vector<const ColumnSurvey*>>;
+
+TargetColumns target_columns_of(const Survey& survey) {
+  TargetColumns all;
+  for (const TypeSurvey& type : survey.types) {
+    std::vector<const ColumnSurvey*>& own = all.emplace_back();
+    if (type.is_edge) continue;
+    for (const ColumnSurvey& column : type.columns) {
+      if (&column == type.key || (own.size() < kTargetColumnsMax && can_be_key(type, column)))
+        own.push_back(&column);
+    }
+  }
+  return all;
+}
+
 /// The match key without a prefix such as the "o_" of "o_custkey".
 std::string unprefixed_key(const HeaderField& field) {
   const std::size_t end = field.name.find('_');
@@ -38,9 +57,10 @@ bool ends_with_type(const std::string& name, const TypeSurvey& type, bool allows
 
 class ReferenceFinder {
  public:
-  ReferenceFinder(const Survey& survey, const TypeSurvey& type, ColumnSurvey& column,
-                  bool is_for_edges)
+  ReferenceFinder(const Survey& survey, const TargetColumns& targets, const TypeSurvey& type,
+                  ColumnSurvey& column, bool is_for_edges)
       : survey_(survey),
+        targets_(targets),
         type_(type),
         column_(column),
         name_(column.field.name),
@@ -79,7 +99,7 @@ class ReferenceFinder {
       const bool is_named = ends_with_type(stem_of(name), other, true) ||
                             names_a_person_of(name, other.source_name) ||
                             (&other == &type_ && are_of_one_kind("", name));
-      const ColumnSurvey* const key = is_named ? column_of_elements(other) : other.key;
+      const ColumnSurvey* const key = is_named ? column_of_elements(i) : other.key;
       const ValueSet& ids = key != nullptr ? key->values : other.ids;
       if (elements.count_shared(ids) == 0 || column_.values.share_in(ids) >= 1) continue;
       const double share = elements.share_in(ids);
@@ -111,14 +131,20 @@ class ReferenceFinder {
       const TypeSurvey& other = survey_.types[i];
       if (other.is_edge) continue;
       if (other.key == nullptr && other.ids.count() > 0) consider(i, nullptr);
-      for (const ColumnSurvey& key : other.columns) {
-        if (&key != &column_ && (&key == other.key || can_be_key(other, key))) consider(i, &key);
+      // In its own table, only a name such as "manager" refers to another column than the main one.
+      const bool takes_any = &other != &type_ || (column_.is_text() && names_own_table(name_));
+      for (const ColumnSurvey* const key : targets_[i]) {
+        if (key != &column_ && (takes_any || is_main_column(other, key))) consider(i, key);
       }
     }
     return best_;
   }
 
  private:
+  static bool is_main_column(const TypeSurvey& other, const ColumnSurvey* key) {
+    return key == other.key || (other.key == nullptr && key == &other.columns.front());
+  }
+
   /// A column such as customer_id that has no value yet gives edges in later loads.
   std::optional<Reference> expected() const {
     if (is_for_edges_ || type_.is_edge || type_.plan != nullptr || !is_id_name(name_))
@@ -139,13 +165,14 @@ class ReferenceFinder {
   }
 
   /// The key of the type, unless only another of its unique columns has the elements.
-  const ColumnSurvey* column_of_elements(const TypeSurvey& other) const {
+  const ColumnSurvey* column_of_elements(std::size_t index) const {
+    const TypeSurvey& other = survey_.types[index];
     if (column_.elements.count_shared(other.id_values()) > 0) return other.key;
-    for (const ColumnSurvey& each : other.columns) {
-      if (&each != &column_ && can_be_key(other, each) &&
-          (each.is_text() || key_name_rank(other, each.field) > 0) &&
-          column_.elements.share_in(each.values) >= kNamedShare)
-        return &each;
+    for (const ColumnSurvey* const each : targets_[index]) {
+      if (each != &column_ && can_be_key(other, *each) &&
+          (each->is_text() || key_name_rank(other, each->field) > 0) &&
+          column_.elements.share_in(each->values) >= kNamedShare)
+        return each;
     }
     return other.key;
   }
@@ -224,8 +251,7 @@ class ReferenceFinder {
 
   std::optional<Evidence> evidence_for(const TypeSurvey& other, const ColumnSurvey* key,
                                        const ValueSet& ids, double share) const {
-    const bool is_main =
-        key == other.key || (other.key == nullptr && key == &other.columns.front());
+    const bool is_main = is_main_column(other, key);
     const bool is_self = &other == &type_;
     if (!is_owned_by(other, key) || (is_self && column_.copies * 2 > column_.values.count()) ||
         (is_self && column_.values.is_same_sequence(ids)))
@@ -279,6 +305,7 @@ class ReferenceFinder {
   using Rank = std::tuple<Evidence, std::size_t, double, bool, double, std::size_t>;
 
   const Survey& survey_;
+  const TargetColumns& targets_;
   const TypeSurvey& type_;
   ColumnSurvey& column_;
   const std::string& name_;
@@ -301,9 +328,11 @@ std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type, b
   const bool is_declared = std::ranges::any_of(survey.tables, [&](const TableSurvey& table) {
     return table.source == survey.table_of(type).source && !table.info.foreign_keys.empty();
   });
+  const std::set<std::string> planned = planned_column_keys(type.plan);
+  const TargetColumns targets = target_columns_of(survey);
   for (ColumnSurvey& column : type.columns) {
-    if (!column.is_property || is_planned_column(type.plan, column.field.name)) continue;
-    ReferenceFinder finder(survey, type, column, is_for_edges);
+    if (!column.is_property || planned.contains(column.field.key)) continue;
+    ReferenceFinder finder(survey, targets, type, column, is_for_edges);
     if (auto reference = is_declared ? finder.declared() : finder.guessed())
       found.push_back(*std::move(reference));
   }

@@ -145,10 +145,12 @@ bool TypeSurvey::is_called(std::string_view text) const {
 
 void Survey::warn(base::WarningCode kind, std::string message, const std::string& file,
                   const std::string& column) {
-  const bool is_known = std::ranges::any_of(warnings, [&](const load::Warning& known) {
-    return known.message == message && known.file == file && known.column == column;
-  });
-  if (!is_known) warnings.push_back({kind, std::move(message), file, 0, column});
+  for (; indexed_warnings_ < warnings.size(); ++indexed_warnings_) {
+    const load::Warning& known = warnings[indexed_warnings_];
+    warned_.emplace(base::with_marker(known.message, base::kMarker), known.file, known.column);
+  }
+  if (!warned_.contains({message, file, column}))
+    warnings.push_back({kind, std::move(message), file, 0, column});
 }
 
 InputOptions& Survey::revise(std::size_t table) {

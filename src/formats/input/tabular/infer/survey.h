@@ -12,6 +12,8 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -156,6 +158,9 @@ struct TypeSurvey {
   /// Indexes into Survey::tables. Empty for nodes that are only stored or created.
   std::set<std::size_t> tables;
   std::deque<ColumnSurvey> columns;
+  /// Indexes into `columns`, of those that tables have. The first has the first column of a name.
+  std::unordered_map<std::string, std::size_t> column_by_name;
+  std::unordered_map<std::string, Tuple> columns_by_key;
   /// The values of `:ID`, `_id` or `@id`, and their ID spaces.
   ValueSet ids;
   std::set<std::string> spaces;
@@ -232,12 +237,18 @@ struct Survey {
 
   /// Requires: the type has a table.
   const TableSurvey& table_of(const TypeSurvey& type) const { return tables[*type.tables.begin()]; }
+  /// It ignores a repetition.
   void warn(base::WarningCode kind, std::string message, const std::string& file,
             const std::string& column = {});
   /// Returns the options for the table's next reading. The change must not be called for again.
   InputOptions& revise(std::size_t table);
   /// `reason` completes "the graph is schemaless, because".
   void require_schemaless(const std::string& reason, const std::string& file);
+
+ private:
+  /// The message, file and column of the first `indexed_warnings_` of `warnings`.
+  std::set<std::tuple<std::string, std::string, std::string>> warned_;
+  std::size_t indexed_warnings_ = 0;
 };
 
 /// Reads all rows.
@@ -255,7 +266,9 @@ Status connect_types(Survey& survey);
 void find_composites(Survey& survey);
 /// Adds those of InputOptions::references. Errors: `bad_request`.
 Status add_given_references(Survey& survey);
-/// Whether the graph's plan says what the column refers to, or that it refers to nothing.
+/// The match keys of the columns for which the graph's plan says what they refer to, or that they
+/// refer to nothing.
+std::set<std::string> planned_column_keys(const schema::NamedDeclaration* plan);
 bool is_planned_column(const schema::NamedDeclaration* plan, const std::string& column);
 void name_types(Survey& survey);
 /// Sets SchemaProposal::declarations. Requires: write_plan().
@@ -275,6 +288,9 @@ void describe_reading(const Survey& survey, const TypeSurvey& type, bool is_firs
 /// Adds the clause if it is valid, and the plan does not yet decide its matter.
 void declare_clause(schema::NamedDeclaration& plan, std::string word,
                     std::vector<std::string> arguments = {});
+/// The same for each of them in order, with a few searches of the plan in all. Requires: those with
+/// arguments may occur once for each first argument.
+void declare_clauses(schema::NamedDeclaration& plan, std::vector<schema::LoadClause> clauses);
 /// Requires: the nodes have a former key. It replaces that in their plan.
 void declare_new_key(const TypeSurvey& type, schema::NamedDeclaration& plan);
 /// Sets its steps.

@@ -5,6 +5,8 @@
 #include <charconv>
 #include <functional>
 #include <iterator>
+#include <queue>
+#include <utility>
 
 #include "base/util/hash.h"
 #include "base/util/radix_sort.h"
@@ -120,17 +122,22 @@ bool ValueSet::is_sparse() const {
 
 std::uint64_t limit_value_sets(const std::vector<ValueSet*>& sets, std::uint64_t bytes_max) {
   constexpr std::size_t kSampleBytesMin = 4'096;
-  while (!sets.empty()) {
-    std::uint64_t bytes = 0;
-    ValueSet* largest = sets.front();
-    for (ValueSet* set : sets) {
-      bytes += set->memory_bytes();
-      if (set->memory_bytes() > largest->memory_bytes()) largest = set;
-    }
-    if (bytes <= bytes_max || largest->memory_bytes() <= kSampleBytesMin) return bytes;
-    largest->halve();
+  std::uint64_t bytes = 0;
+  for (const ValueSet* set : sets) bytes += set->memory_bytes();
+  if (bytes <= bytes_max) return bytes;
+  // The size of each set, and its distance from the end, so that the first of equal sets wins.
+  std::priority_queue<std::pair<std::size_t, std::size_t>> largest;
+  for (std::size_t i = 0; i < sets.size(); ++i)
+    largest.emplace(sets[i]->memory_bytes(), sets.size() - i);
+  while (bytes > bytes_max && largest.top().first > kSampleBytesMin) {
+    const auto [size_bytes, from_end] = largest.top();
+    largest.pop();
+    ValueSet& set = *sets[sets.size() - from_end];
+    set.halve();
+    bytes = bytes - size_bytes + set.memory_bytes();
+    largest.emplace(set.memory_bytes(), from_end);
   }
-  return 0;
+  return bytes;
 }
 
 }  // namespace braid::tabular::infer

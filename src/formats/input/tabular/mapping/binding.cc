@@ -2,7 +2,7 @@
 #include "formats/input/tabular/mapping/binding.h"
 
 #include <algorithm>
-#include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -92,9 +92,11 @@ Error ColumnBinding::unknown_column(const HeaderField& field, bool is_inferred) 
         fmt::format("two columns match {}.{}", type->name, type->properties[*property].name), name,
         "use <skip_column> or <rename> with the name or number of one of them"_refs);
   }
+  std::vector<bool> is_filled(type->properties.size());
+  for (const Assignment& each : assignments) is_filled[each.property] = true;
   std::vector<std::string> unfilled;
   for (std::size_t i = 0; i < type->properties.size(); ++i) {
-    if (!fills(i)) unfilled.push_back(type->properties[i].name);
+    if (!is_filled[i]) unfilled.push_back(type->properties[i].name);
   }
   const auto similar = base::similar_name(
       field.name, type->properties, [](const auto& each) { return std::string_view(each.name); });
@@ -120,15 +122,17 @@ Status name_by_position(TableHeader& header, const schema::RecordType& type, boo
   if (is_edge && header.to == kNoColumn) names.emplace_back("to");
   for (const schema::Property& property : type.properties) names.push_back(property.name);
   std::vector<std::size_t> unnamed;
+  std::set<std::string_view> named;
   for (std::size_t i = 0; i < header.fields.size(); ++i) {
     const HeaderField& field = header.fields[i];
     if (!field.holds_property(is_edge)) continue;
     if (field.is_unnamed) {
       unnamed.push_back(i);
     } else {
-      std::erase(names, field.name);
+      named.insert(field.name);
     }
   }
+  std::erase_if(names, [&](const std::string& name) { return named.contains(name); });
   if (unnamed.size() > names.size()) std::erase(unnamed, header.id);
   if (is_edge && header.fields.size() == 2 && unnamed.size() == 2)
     names.resize(2);  // only endpoints

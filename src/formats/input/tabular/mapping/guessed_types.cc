@@ -172,11 +172,10 @@ load::ValueProblem misfit_problem(const std::string& subject, const columnar::Pr
       columnar::to_string(type), "pass <infer> to widen the type, or correct the value"_refs);
 }
 
-load::ValueProblem empty_guess_problem(const schema::NamedDeclaration* plan,
-                                       const schema::RecordType& type, std::size_t property,
-                                       const HeaderField& field) {
+load::ValueProblem empty_guess_problem(const PlanIndex& plan, const schema::RecordType& type,
+                                       std::size_t property, const HeaderField& field) {
   const schema::Property& own = type.properties[property];
-  const std::string& guess = schema::find_clause(plan, "guessed", own.name)->arguments[1];
+  const std::string& guess = plan.find("guessed", own.name)->arguments[1];
   std::string cause = "had no value";
   std::string remedy =
       "pass <infer>, which gives it their type, or confirms String if it holds text by now"_refs;
@@ -200,9 +199,7 @@ load::ValueProblem empty_guess_problem(const schema::NamedDeclaration* plan,
 Status check_stated_type(const schema::NamedDeclaration* plan, const schema::RecordType& type,
                          std::size_t property, const HeaderField& field) {
   const schema::Property& own = type.properties[property];
-  if (!field.is_requested || own.type.kind != columnar::ScalarKind::string ||
-      schema::find_clause(plan, "inferred") == nullptr)
-    return Unit{};
+  if (!field.is_requested || own.type.kind != columnar::ScalarKind::string) return Unit{};
   ColumnProfile stated;
   stated.declare(field, {});
   const auto states_it = [&](const schema::LoadClause& clause) {
@@ -211,6 +208,7 @@ Status check_stated_type(const schema::NamedDeclaration* plan, const schema::Rec
     return planned.name == field.name && planned.declared == field.declared;
   };
   if (stated.type().kind == columnar::ScalarKind::string ||
+      schema::find_clause(plan, "inferred") == nullptr ||
       std::ranges::any_of(plan->clauses, states_it))
     return Unit{};
   const std::string suffix = field.declared + (field.is_list ? "[]" : "");

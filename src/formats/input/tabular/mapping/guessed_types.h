@@ -10,6 +10,7 @@
 #include <string>
 
 #include "formats/input/tabular/mapping/header.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/value_reader.h"
 #include "formats/input/warnings.h"
 #include "storage/schema/load_declaration.h"
@@ -30,9 +31,8 @@ columnar::PropertyType wider_type(const columnar::PropertyType& one,
 load::ValueProblem misfit_problem(const std::string& subject, const columnar::PropertyType& type);
 
 /// For values that are not text, if schema::guess_of() the property is kEmpty.
-load::ValueProblem empty_guess_problem(const schema::NamedDeclaration* plan,
-                                       const schema::RecordType& type, std::size_t property,
-                                       const HeaderField& field);
+load::ValueProblem empty_guess_problem(const PlanIndex& plan, const schema::RecordType& type,
+                                       std::size_t property, const HeaderField& field);
 /// Fails if an option asks for another type where inference has chosen text. `plan` may be null.
 Status check_stated_type(const schema::NamedDeclaration* plan, const schema::RecordType& type,
                          std::size_t property, const HeaderField& field);

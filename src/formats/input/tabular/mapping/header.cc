@@ -9,6 +9,7 @@
 #include "base/value/json_text.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/header_index.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/row_ids.h"
 #include "storage/schema/schema.h"
@@ -51,22 +52,8 @@ constexpr std::pair<std::string_view, std::string_view> kEndpointNames[] = {
     {"fromnodeid", "tonodeid"},
     {"startnode", "endnode"}};
 
-/// The column that an option names: exactly, by its number, or by its match key. "#2" is the
-/// second column even if another is named "2".
 std::size_t column_for_option(const std::vector<HeaderField>& fields, const std::string& name) {
-  if (name.empty()) return kNoColumn;
-  for (std::size_t i = 0; i < fields.size(); ++i) {
-    if (fields[i].column == name || fields[i].name == name) return i;
-  }
-  const std::string_view number = std::string_view(name).substr(name.starts_with('#') ? 1 : 0);
-  for (std::size_t i = 0; i < fields.size(); ++i) {
-    if (std::to_string(i + 1) == number) return i;
-  }
-  const std::string key = match_key(name);
-  for (std::size_t i = 0; i < fields.size() && !key.empty(); ++i) {
-    if (match_key(fields[i].name) == key || match_key(fields[i].column) == key) return i;
-  }
-  return kNoColumn;
+  return HeaderIndex(fields).of_option(name);
 }
 
 bool names_both_endpoints(const InputOptions& options) {
@@ -187,6 +174,7 @@ void share_endpoint_column(TableHeader& header, const ChosenEndpoint& from,
 
 void apply_column_options(TableHeader& header, const InputOptions& options) {
   const std::vector<HeaderField> original = header.fields;
+  const HeaderIndex index(original);
   for (HeaderField& field : header.fields) {
     if (options.foreign_key) field.role = ColumnRole::kIgnored;
   }
@@ -194,7 +182,7 @@ void apply_column_options(TableHeader& header, const InputOptions& options) {
   ChosenEndpoint to;
   std::vector<bool> is_renamed(original.size());
   for (const auto& [name, target] : options.rename) {
-    const std::size_t at = column_for_option(original, name);
+    const std::size_t at = index.of_option(name);
     if (at == kNoColumn) continue;
     HeaderField& field = header.fields[at];
     rename_field(field, target, is_renamed[at]);
@@ -203,12 +191,12 @@ void apply_column_options(TableHeader& header, const InputOptions& options) {
     if (field.role == ColumnRole::kTo) to = {at, field.space};
   }
   for (const std::string& name : options.skip) {
-    const std::size_t at = column_for_option(original, name);
+    const std::size_t at = index.of_option(name);
     if (at != kNoColumn) header.fields[at].role = ColumnRole::kIgnored;
   }
   const auto choose = [&](const std::string& name, ColumnRole role) {
     std::size_t at = column_for_option(header.fields, name);
-    if (at == kNoColumn) at = column_for_option(original, name);
+    if (at == kNoColumn) at = index.of_option(name);
     if (at == kNoColumn) return at;
     HeaderField& field = header.fields[at];
     if (field.role == ColumnRole::kIgnored && role == ColumnRole::kId) field.name.clear();
@@ -522,7 +510,8 @@ void TableHeader::names_of(const Row& row, bool is_edge, std::vector<std::string
   std::erase(out, "");
 }
 
-bool has_column_for_option(const Columns& columns, const std::string& name) {
+std::vector<bool> has_columns_for_options(const Columns& columns,
+                                          std::span<const std::string> names) {
   std::vector<HeaderField> fields;
   for (const Column& column : columns) {
     HeaderField& field = fields.emplace_back(parse_header_field(column.name));
@@ -531,7 +520,12 @@ bool has_column_for_option(const Columns& columns, const std::string& name) {
   // The index of a data frame gets this name.
   const bool may_have_index =
       !columns.empty() && (columns[0].name.empty() || columns[0].name.starts_with("Unnamed: "));
-  return column_for_option(fields, name) != kNoColumn || (may_have_index && name == "index");
+  const HeaderIndex index(fields);
+  std::vector<bool> found;
+  found.reserve(names.size());
+  for (const std::string& name : names)
+    found.push_back(index.of_option(name) != kNoColumn || (may_have_index && name == "index"));
+  return found;
 }
 
 }  // namespace braid::tabular

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -131,7 +132,8 @@ struct TableHeader {
   bool is_foreign_key = false;
 };
 
-/// Whether an option such as InputOptions::skip finds a column by this name.
-bool has_column_for_option(const Columns& columns, const std::string& name);
+/// For each name, whether an option such as InputOptions::skip finds a column by it.
+std::vector<bool> has_columns_for_options(const Columns& columns,
+                                          std::span<const std::string> names);
 
 }  // namespace braid::tabular

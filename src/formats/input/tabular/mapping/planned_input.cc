@@ -11,9 +11,11 @@
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/header.h"
+#include "formats/input/tabular/mapping/header_index.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_mapper.h"
 
@@ -108,40 +110,32 @@ InputOptions reading_options(const InputOptions& options) {
   return options.foreign_key ? InputOptions{.type = options.from_type} : options;
 }
 
-std::size_t planned_column(const TableHeader& header, const std::string& name) {
-  for (std::size_t i = 0; i < header.fields.size(); ++i) {
-    if (header.fields[i].name == name || header.fields[i].column == name ||
-        name == fmt::format("#{}", i + 1))
-      return i;
-  }
-  return match_key(name).empty() ? kNoColumn : header.find(match_key(name));
-}
-
-/// As in an option, the name may be a number. Plans before format 12 have such names.
-std::size_t option_column(const TableHeader& header, const std::string& name) {
-  const std::size_t at = planned_column(header, name);
-  return at == kNoColumn && base::is_digits(name) ? planned_column(header, '#' + name) : at;
-}
-
 void add_planned_names(const Declaration& plan, const TableHeader& header, InputOptions& options) {
+  const HeaderIndex index(header.fields);
+  const PlanIndex clauses(&plan);
+  std::set<std::string> skipped(options.skip.begin(), options.skip.end());
+  std::set<std::string> renamed_names;
+  std::set<std::size_t> renamed;
+  std::size_t renames_seen = 0;
   for (const auto& [word, arguments] : plan.clauses) {
     if (!is_one_of(word, {"rename", "skip", "column"})) continue;
-    const std::size_t at = word == "column" ? planned_column(header, arguments[0])
-                                            : option_column(header, arguments[0]);
+    const std::size_t at =
+        word == "column" ? index.of_clause(arguments[0]) : index.of_clause_or_number(arguments[0]);
     if (at == kNoColumn) continue;
+    for (; renames_seen < options.rename.size(); ++renames_seen) {
+      renamed_names.insert(options.rename[renames_seen].first);
+      renamed.insert(index.of_clause_or_number(options.rename[renames_seen].first));
+    }
     const HeaderField& field = header.fields[at];
-    const auto renames_it = [&](const auto& names) {
-      return names.first == field.column || option_column(header, names.first) == at;
-    };
-    if (std::ranges::any_of(options.rename, renames_it) ||
-        std::ranges::count(options.skip, arguments[0]) > 0)
+    if (renamed.contains(at) || renamed_names.contains(field.column) ||
+        skipped.contains(arguments[0]))
       continue;
-    if (word == "skip") options.skip.push_back(arguments[0]);
+    if (word == "skip") options.skip.push_back(*skipped.insert(arguments[0]).first);
     if (word == "rename" && (arguments[1] != ":TYPE" || options.type.empty()))
       options.rename.emplace_back(arguments[0], arguments[1]);
     // Another spelling of a header fills the same property.
     if (word == "column" && field.role == ColumnRole::kProperty &&
-        (field.is_unnamed || schema::find_clause(&plan, word, field.name) == nullptr))
+        (field.is_unnamed || clauses.find(word, field.name) == nullptr))
       options.rename.emplace_back(field.column, arguments[0]);
   }
 }
@@ -159,8 +153,9 @@ Status add_planned_endpoints(const Declaration& plan, const schema::Schema& grap
   const auto from = schema::arguments_of(&plan, "from");
   const auto to = schema::arguments_of(&plan, "to");
   if (from.empty() || to.empty()) return Unit{};
-  const std::size_t source = planned_column(header, from[0]);
-  const std::size_t target = planned_column(header, to[0]);
+  const HeaderIndex index(header.fields);
+  const std::size_t source = index.of_clause(from[0]);
+  const std::size_t target = index.of_clause(to[0]);
   if ((header.from != kNoColumn && header.from != source) ||
       (header.to != kNoColumn && header.to != target))
     return Unit{};
@@ -192,9 +187,9 @@ Status check_first_row(const Declaration& plan, Chunk& first) {
     return Unit{};
   Row row;
   BRAID_ASSIGN(const bool has_row, first.next(row));
-  const auto is_name = [&](const Cell& cell) {
-    return std::ranges::count(names, match_key(cell.text), match_key) > 0;
-  };
+  std::set<std::string> keys;
+  for (const std::string& name : names) keys.insert(match_key(name));
+  const auto is_name = [&](const Cell& cell) { return keys.contains(match_key(cell.text)); };
   const bool is_header =
       has_row && !row.fault && std::ranges::count_if(row.cells, is_name) * 2 > std::ssize(names);
   first.rewind();
@@ -259,8 +254,9 @@ Status check_planned_header(const Declaration& plan, const Chunk& first, const T
                             const InputOptions& options) {
   const auto lines = schema::arguments_of(&plan, "skip_lines");
   const auto names = schema::arguments_of(&plan, "header");
+  const HeaderIndex index(header.fields);
   const auto is_present = [&](const std::string& name) {
-    return planned_column(header, name) != kNoColumn;
+    return index.of_clause(name) != kNoColumn;
   };
   if (lines.empty() || names.empty() || first.is_json() || options.csv.skip_lines ||
       !options.csv.columns.empty() || !options.rename.empty() ||
@@ -276,10 +272,12 @@ std::string unplanned_column(const Declaration& plan, const schema::Schema& grap
                              const TableHeader& header) {
   const schema::RecordType* type = graph.node_type(plan.labels.front());
   if (plan.is_edge) type = graph.edge_type(plan.labels.front());
+  const PlanIndex clauses(graph.is_schemaless() ? &plan : nullptr);
+  const PropertyIndex properties(type);
   for (const HeaderField& field : header.fields) {
     if (field.role == ColumnRole::kProperty &&
-        (graph.is_schemaless() ? schema::find_clause(&plan, "column", field.name) == nullptr
-                               : !property_of_column(*type, field.name)))
+        (graph.is_schemaless() ? clauses.find("column", field.name) == nullptr
+                               : !properties.find(field.name)))
       return field.column;
   }
   return {};
@@ -293,15 +291,18 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
   if (header.is_headerless || (header.is_json && other.empty())) return;
   const schema::NodeType* const type =
       plan.is_edge || graph.is_schemaless() ? nullptr : graph.node_type(plan.labels.front());
+  const HeaderIndex index(header.fields);
+  const PropertyIndex properties(type);
+  const std::set<std::string_view> skipped(options.skip.begin(), options.skip.end());
+  std::set<std::optional<std::size_t>> filled;
   const auto check = [&](const std::string& name, const std::string& use, bool is_doubt = true) {
-    const auto index = type == nullptr ? std::nullopt : property_of_column(*type, name);
-    const auto fills_it = [&](const HeaderField& field) {
-      return index && property_of_column(*type, field.name) == index;
-    };
-    if (planned_column(header, name) != kNoColumn || std::ranges::any_of(header.fields, fills_it) ||
-        std::ranges::count(schema::kPlanEndpoints, name) > 0 ||
-        std::ranges::count(options.skip, name) > 0)
+    if (index.of_clause(name) != kNoColumn || skipped.contains(name) ||
+        std::ranges::count(schema::kPlanEndpoints, name) > 0)
       return;
+    if (filled.empty()) {
+      for (const HeaderField& field : header.fields) filled.insert(properties.find(field.name));
+    }
+    if (const auto property = properties.find(name); property && filled.contains(property)) return;
     if (!is_doubt) {
       warnings.add({.kind = "absent_reference",
                     .message = "the table lacks this column, " + use,
@@ -322,7 +323,7 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
         check(arguments[i], "so new rows get no " + arguments[0] + " edges", !other.empty());
       if (word == "match") check(arguments[i], "by which a row finds its stored version");
     }
-    if (word == "rename" && option_column(header, arguments[0]) == kNoColumn) {
+    if (word == "rename" && index.of_clause_or_number(arguments[0]) == kNoColumn) {
       const HeaderField target = parse_header_field(arguments[1]);
       if (!target.name.empty() && !other.empty())
         check(target.name, "which the plan fills from " + excerpt_of(arguments[0]));
@@ -445,10 +446,11 @@ std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& 
     return field.column == options.id_column || field.name == options.id_column;
   };
   if (!header || std::ranges::any_of(header->fields, is_whole)) return {};
+  const HeaderIndex index(header->fields);
   std::vector<std::string> names;
   for (const std::string_view part : split_keys(options.id_column, ',')) {
-    std::size_t at = planned_column(*header, std::string(part));
-    if (at == kNoColumn) at = planned_column(*header, '#' + std::string(part));
+    std::size_t at = index.of_clause(std::string(part));
+    if (at == kNoColumn) at = index.of_clause('#' + std::string(part));
     if (at == kNoColumn) return {};
     if (std::ranges::count(names, header->fields[at].name) == 0)
       names.push_back(header->fields[at].name);
@@ -476,8 +478,9 @@ Status InputPlan::drop_composite_id(const std::string& file, Chunk& first,
   if (is_keyed) key.clear();
   for (std::size_t i = 0; is_keyed && i < type->key.size(); ++i)
     key.push_back(type->properties[type->key[i].property].name);
+  const PropertyIndex properties(type);
   const auto comparable = [&](const std::string& name) {
-    const auto index = type == nullptr ? std::nullopt : property_of_column(*type, name);
+    const auto index = properties.find(name);
     return match_key(index ? type->properties[*index].name : name);
   };
   if (plan != nullptr && plan->is_edge) {
@@ -527,7 +530,7 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
   const auto key = schema::arguments_of(plan, "key");
   if (graph->is_schemaless() && key.size() == 1 && options.id_column.empty() &&
       std::min(header.id, header.identity) == kNoColumn &&
-      planned_column(header, key[0]) != kNoColumn)
+      HeaderIndex(header.fields).of_clause(key[0]) != kNoColumn)
     options.id_column = key[0];
   BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
   if (plan->is_edge) header.find_endpoints();
@@ -537,13 +540,13 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
 
 bool has_columns_of(const Declaration& plan, const std::vector<std::string>& columns,
                     bool may_have_more) {
-  std::vector<std::string> planned;
+  std::multiset<std::string_view> planned;
   for (const auto& [word, arguments] : plan.clauses) {
-    if (is_one_of(word, {"column", "from", "to"})) planned.push_back(arguments[0]);
+    if (is_one_of(word, {"column", "from", "to"})) planned.insert(arguments[0]);
   }
-  const auto has = [&](const std::string& name) { return std::ranges::count(columns, name) > 0; };
-  return may_have_more ? std::ranges::all_of(planned, has)
-                       : std::ranges::is_permutation(planned, columns);
+  const std::multiset<std::string_view> present(columns.begin(), columns.end());
+  const auto has = [&](std::string_view name) { return present.contains(name); };
+  return may_have_more ? std::ranges::all_of(planned, has) : planned == present;
 }
 
 bool may_be_parts(std::string_view type, std::string_view other) {

@@ -19,6 +19,7 @@
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/mapping/schemaless_rows.h"
 #include "formats/input/tabular/mapping/units.h"
 #include "formats/input/tabular/row_ids.h"
@@ -36,6 +37,7 @@ class SchemalessMapper final : public InputMapper {
     options_ = input.options;
     file_ = input.name;
     plan_ = input.plan;
+    clauses_ = PlanIndex(plan_);
     table_ = {};
     return Unit{};
   }
@@ -98,7 +100,7 @@ class SchemalessMapper final : public InputMapper {
 
  private:
   std::string_view planned_word(const HeaderField& field) const {
-    const schema::LoadClause* const clause = schema::find_clause(plan_, "column", field.name);
+    const schema::LoadClause* const clause = clauses_.find("column", field.name);
     return clause == nullptr ? std::string_view() : std::string_view(clause->arguments[1]);
   }
 
@@ -202,7 +204,7 @@ class SchemalessMapper final : public InputMapper {
   void use_planned_types(const Columns& columns, load::Warnings& warnings) {
     for (const std::size_t i : table_.properties) {
       const HeaderField& field = table_.header.fields[i];
-      const schema::LoadClause* const clause = schema::find_clause(plan_, "column", field.name);
+      const schema::LoadClause* const clause = clauses_.find("column", field.name);
       if (clause == nullptr || clause->arguments[1] == "any" || !field.declared.empty()) continue;
       const HeaderField stated = parse_header_field("x:" + clause->arguments[1]);
       const columnar::PropertyType wanted = type_declared_by(stated);
@@ -222,8 +224,7 @@ class SchemalessMapper final : public InputMapper {
              .column = field.column});
       }
       table_.types[i] = wanted;
-      if (clause->arguments[1] == "boolean" &&
-          schema::find_clause(plan_, "guessed", field.name) == nullptr)
+      if (clause->arguments[1] == "boolean" && clauses_.find("guessed", field.name) == nullptr)
         table_.declared_booleans.insert(i);
       if (columns[i].type || table_.header.is_json) continue;
       // Only a declared column keeps the zones of its times, and is split at the list delimiter.
@@ -278,7 +279,7 @@ class SchemalessMapper final : public InputMapper {
     if ((is_edge || !is_node) && !header.find_endpoints() && is_edge)
       return missing_endpoints_error();
     table.id = header.identity != kNoColumn ? header.identity : header.id;
-    if (table.id == kNoColumn && schema::find_clause(plan_, "column", "id") == nullptr)
+    if (table.id == kNoColumn && clauses_.find("column", "id") == nullptr)
       table.id = header.find("id");
     if (!options_.type.empty() || header.has_row_types() || header.fields.empty()) return Unit{};
     if (is_placeholder_name(file_)) return missing_type_error();
@@ -351,7 +352,7 @@ class SchemalessMapper final : public InputMapper {
     for (const std::size_t i : table_.properties) {
       if (profiles[i].is_blank()) continue;
       table_.types[i] = profiles[i].type();
-      if (schema::find_clause(plan_, "column", header.fields[i].name) != nullptr) continue;
+      if (clauses_.find("column", header.fields[i].name) != nullptr) continue;
       BRAID_ASSIGN(const bool follows, follow_stored_type(chunk, i, profiles[i]));
       if (follows) continue;
       if (profiles[i].is_written()) table_.converted.insert(i);
@@ -373,6 +374,7 @@ class SchemalessMapper final : public InputMapper {
   InputOptions options_;
   std::string file_;
   const schema::NamedDeclaration* plan_ = nullptr;
+  PlanIndex clauses_;
   /// Of the first chunk.
   SchemalessTable table_;
 };

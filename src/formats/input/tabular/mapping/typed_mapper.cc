@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Determines the type of each input of a typed graph, and the roles of its columns.
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -8,6 +9,7 @@
 #include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/mapping/typed_rows.h"
 
@@ -179,10 +181,11 @@ class TypedMapper final : public InputMapper {
   Status check_stated_types(const TableHeader& header, const ColumnBinding& binding,
                             bool is_edge) const {
     const auto* const plan = schema::find_plan(plan_, is_edge, binding.type->name);
+    if (std::ranges::none_of(header.fields, &HeaderField::is_requested)) return Unit{};
+    const PlanIndex clauses(plan);
     for (const auto& [column, property] : binding.assignments) {
       const HeaderField& field = header.fields[column];
-      if (field.is_requested &&
-          schema::guess_of(plan, *binding.type, property) != schema::Guess::kEmpty)
+      if (field.is_requested && clauses.guess_of(*binding.type, property) != schema::Guess::kEmpty)
         BRAID_TRY(check_stated_type(plan, *binding.type, property, field));
     }
     return Unit{};

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -22,6 +23,7 @@
 #include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/mapping/units.h"
 #include "storage/schema/default_value.h"
 
@@ -62,6 +64,7 @@ class TypedRows {
     std::optional<EndpointReader> endpoints;
     /// Whether the key may be missing or invalid, or its text is needed.
     bool needs_key = false;
+    PlanIndex clauses;
     /// By property.
     std::vector<schema::Guess> guesses;
     bool is_inferred = false;
@@ -85,9 +88,8 @@ class TypedRows {
     if (is_new) values.profile.declare(header_.fields[column], columns_[column]);
     values.profile.add(cell, header_.fields[column], columns_[column], row_.line);
     if (values.first || values.profile.is_blank()) return;
-    const auto* const plan = schema::find_plan(*table_.plan, out_.is_edge, out_.type().name);
-    values.first =
-        fault_at(column, empty_guess_problem(plan, out_.type(), index, header_.fields[column]));
+    values.first = fault_at(
+        column, empty_guess_problem(target_->clauses, out_.type(), index, header_.fields[column]));
   }
 
   /// One number does not show that a column is not text, so the whole chunk decides.
@@ -235,8 +237,9 @@ class TypedRows {
     warn_of_skipped_index();
     warn_of_points();
     const auto* const plan = schema::find_plan(*table_.plan, out_.is_edge, type.name);
+    target_->clauses = PlanIndex(plan);
     for (std::size_t i = 0; i < type.properties.size(); ++i)
-      target_->guesses.push_back(schema::guess_of(plan, type, i));
+      target_->guesses.push_back(target_->clauses.guess_of(type, i));
     target_->is_inferred = schema::find_clause(plan, "inferred") != nullptr;
     target_->may_be_inferred = !has_inferred_types(*table_.plan) && resembles_inferred(type);
     if (out_.is_edge)
@@ -328,12 +331,13 @@ class TypedRows {
   Fault read_properties() {
     const ColumnBinding& binding = target_->binding;
     const bool skips_nulls = header_.is_apoc || binding.has_aliases;
+    std::set<std::size_t> filled;
     for (const auto& [column, index] : binding.assignments) {
       Cell& cell = row_.cells[column];
       const Cell::Kind kind = cell.kind;
       if (kind == Cell::Kind::kAbsent || (skips_nulls && header_.lacks(cell))) continue;
       const schema::Property& property = binding.type->properties[index];
-      if (binding.has_aliases && assigned(index) != nullptr)
+      if (binding.has_aliases && !filled.insert(index).second)
         return fatal(binding.unknown_column(header_.fields[column], false));
       if (target_->guesses[index] == schema::Guess::kEmpty) add_first_value(column, index);
       const bool has_unit = columnar::is_numeric(property.type.kind) && units_.applies_to(cell) &&

@@ -69,7 +69,12 @@ schema::NamedList Units::additions() const {
     return std::tie(each.name, each.clauses.front().arguments);
   });
   schema::NamedList all;
-  for (const schema::NamedDeclaration& each : sorted) all.push_back(each);
+  for (std::size_t i = 0; i < sorted.size();) {
+    schema::NamedDeclaration joined = sorted[i];
+    while (++i < sorted.size() && sorted[i].name == joined.name)
+      joined.clauses.push_back(sorted[i].clauses.front());
+    all.push_back(std::move(joined));
+  }
   return all;
 }
 

@@ -35,7 +35,7 @@ class Units {
   /// The unit of the property, which becomes `found` if it has none. It is empty if both are.
   std::string settle(const PropertyName& name, std::string_view found = {}) BRAID_EXCLUDES(mutex_);
   bool has_percentages() const BRAID_EXCLUDES(mutex_);
-  /// The declarations of the units that the plan lacks.
+  /// The units that the plan lacks, in one declaration for each type.
   schema::NamedList additions() const BRAID_EXCLUDES(mutex_);
 
  private:

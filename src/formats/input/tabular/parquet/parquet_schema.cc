@@ -3,6 +3,7 @@
 #ifdef BRAID_DUCKDB
 
 #include <algorithm>
+#include <set>
 #include <span>
 
 #include "base/util/ascii.h"
@@ -109,12 +110,14 @@ Result<FileSchema> read_file_schema(const Database& database, const env::FileHan
     if (originals) apply_arrow_types(*originals, schema.fields);
   }
   BRAID_TRY(apply_elements(database, path, schema));
+  std::set<std::string> json_names;
   for (const std::vector<std::string>& pair : metadata) {
     if (pair[0] == kSparkSchemaKey) apply_spark_schema(pair[1], schema.fields);
-    if (!pair[0].starts_with(kJsonKeyPrefix)) continue;
-    const auto field =
-        std::ranges::find(schema.fields, pair[0].substr(kJsonKeyPrefix.size()), &Field::name);
-    if (field != schema.fields.end() && field->kind == Kind::kString) field->kind = Kind::kJson;
+    if (pair[0].starts_with(kJsonKeyPrefix))
+      json_names.insert(pair[0].substr(kJsonKeyPrefix.size()));
+  }
+  for (Field& field : schema.fields) {
+    if (json_names.erase(field.name) > 0 && field.kind == Kind::kString) field.kind = Kind::kJson;
   }
   return schema;
 }

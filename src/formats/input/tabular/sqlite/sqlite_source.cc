@@ -149,11 +149,11 @@ class DatabaseTables final : public TableSet {
 
  private:
   Result<std::shared_ptr<TableScan>> scan(const DeclaredTable& table) {
+    const UnusedColumns unused(input_.options);
     std::string sql;
     for (const DeclaredColumn& column : table.columns) {
       sql += sql.empty() ? "SELECT " : ", ";
-      sql += is_unused_column(column.name, input_.options) ? "NULL"
-                                                           : base::in_quotes(column.name, '"');
+      sql += unused.contains(column.name) ? "NULL" : base::in_quotes(column.name, '"');
     }
     sql += " FROM " + base::in_quotes(table.info.name, '"') + " NOT INDEXED";
     BRAID_ASSIGN(Statement statement, database_->prepare(sql));

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -106,26 +107,36 @@ Result<SheetShape> survey_sheet(const SheetInput& in) {
   return shape;
 }
 
-/// Whether an option or the plan gives the column a type, so that its text is no cause for doubt.
-bool has_stated_type(const std::string& name, std::size_t index, const Input& input) {
-  const std::string number = std::to_string(index + 1);
-  const auto states_it = [&](const std::pair<std::string, std::string>& names) {
-    return (match_key(names.first) == match_key(name) || match_key(names.first) == number) &&
-           !parse_header_field(names.second).declared.empty();
-  };
-  return std::ranges::any_of(input.options.rename, states_it) ||
-         std::ranges::any_of(input.planned.rename, states_it);
-}
+/// The columns to which an option or the plan gives a type, so that their text is no cause for
+/// doubt.
+class StatedTypes {
+ public:
+  explicit StatedTypes(const Input& input) {
+    for (const auto* const renames : {&input.options.rename, &input.planned.rename}) {
+      for (const auto& [name, target] : *renames) {
+        if (!parse_header_field(target).declared.empty()) keys_.insert(match_key(name));
+      }
+    }
+  }
+
+  bool has(const std::string& name, std::size_t index) const {
+    return keys_.contains(match_key(name)) || keys_.contains(std::to_string(index + 1));
+  }
+
+ private:
+  std::set<std::string> keys_;
+};
 
 /// The second pass, over the rows below the header.
 class DataRows {
  public:
   DataRows(const SheetInput& in, std::unique_ptr<XmlReader> xml, const SheetShape& shape,
            const Columns& columns)
-      : in_(in), reader_(std::move(xml), in.book, in.input), rows_(shape.rows) {
+      : in_(in), stated_(in.input), reader_(std::move(xml), in.book, in.input), rows_(shape.rows) {
+    const UnusedColumns unused(in.input.options);
     for (const auto& [column, tally] : shape.tallies) {
       const std::string& name = columns[slots_.size()].name;
-      slots_.push_back({column, name, is_unused_column(name, in.input.options)});
+      slots_.push_back({column, name, unused.contains(name)});
     }
     for (const CellRange& range : shape.merged) merged_[{range.top, range.left}] = range.bottom;
   }
@@ -174,8 +185,7 @@ class DataRows {
   Status check_currency(std::size_t index, std::uint32_t row) {
     Slot& slot = slots_[index];
     if (slot.currency.empty()) slot.currency = slot.cell.currency;
-    if (slot.currency == slot.cell.currency || has_stated_type(slot.name, index, in_.input))
-      return Unit{};
+    if (slot.currency == slot.cell.currency || stated_.has(slot.name, index)) return Unit{};
     return Error(ErrorCode::type_error, fmt::format("the column has amounts in {} and in {}",
                                                     slot.currency, slot.cell.currency))
         .with("file", in_.source_name)
@@ -252,6 +262,7 @@ class DataRows {
   }
 
   SheetInput in_;
+  StatedTypes stated_;
   SheetReader reader_;
   BodyRows rows_;
   std::vector<Slot> slots_;
@@ -273,11 +284,13 @@ Result<std::unique_ptr<TableSource>> open_sheet(const SheetInput& in) {
                              given.size(), shape.tallies.size()))
         .with("remedy", "give one name for each column that is not empty");
   }
+  const StatedTypes stated(in.input);
+  const UnusedColumns unused(options);
   Columns columns;
   for (auto& [column, tally] : shape.tallies) {
     const std::string& name = given.empty() ? shape.header.names[column] : given[columns.size()];
-    if (is_unused_column(name, options)) tally = {};
-    if (!tally.kind() && has_stated_type(name, columns.size(), in.input)) tally = {};
+    if (unused.contains(name)) tally = {};
+    if (!tally.kind() && stated.has(name, columns.size())) tally = {};
     columns.push_back(tally.column(name, options.values, in.warnings));
   }
   BRAID_ASSIGN(auto xml, in.package.read(in.sheet.part));
