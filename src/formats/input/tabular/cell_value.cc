@@ -470,13 +470,6 @@ class CellConverter {
     return std::nullopt;
   }
 
-  static bool has_non_finite(const Value& value) {
-    if (const auto number = number_in(value)) return !std::isfinite(*number);
-    const auto* const object = value.as<Value::Object>();
-    const Value::List* const items = object != nullptr ? &object->values : value.as<Value::List>();
-    return items != nullptr && std::ranges::any_of(*items, has_non_finite);
-  }
-
   Refused from_value(const Value& value, const PropertyType& type, Value& out) {
     const bool is_plain = type.kind != ScalarKind::string && type.kind != ScalarKind::blob &&
                           type.kind != ScalarKind::json && type.shape == Shape::scalar;
@@ -510,10 +503,15 @@ class CellConverter {
 
   Refused from_sequence(const Value& value, const PropertyType& type, Value& out) {
     if (const auto* const vector = value.as<Value::Vector>();
-        vector != nullptr && type.shape == Shape::list)
-      return from_sequence(Value::List(vector->begin(), vector->end()), type, out);
+        vector != nullptr && type.shape == Shape::list) {
+      Value::List members(vector->begin(), vector->end());
+      if (type.kind == ScalarKind::f32) return store_sequence(std::move(members), type, out);
+      return from_sequence(std::move(members), type, out);
+    }
     const auto* const members = value.as<Value::List>();
     if (members == nullptr) return store_checked(value, type, out);
+    if (type.shape == Shape::list && is_float(type.kind) && has_only(type.kind, *members))
+      return store_sequence(*members, type, out);
     Value::List list;
     list.reserve(members->size());
     for (const Value& member : *members) {

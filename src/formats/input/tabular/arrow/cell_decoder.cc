@@ -74,6 +74,19 @@ Value temporal_value(const Field& field, std::string_view bytes) {
   }
 }
 
+/// False also if the bitmap is too short.
+bool has_no_nulls(std::string_view validity, std::uint64_t begin, std::uint64_t end) {
+  if (validity.empty()) return true;
+  if (end > validity.size() * 8) return false;
+  while (begin < end) {
+    const auto bits = static_cast<std::uint8_t>(validity[begin / 8]);
+    const bool is_whole = begin % 8 == 0 && end - begin >= 8;
+    if (is_whole ? bits != UINT8_MAX : (bits & (1U << (begin % 8))) == 0) return false;
+    begin += is_whole ? 8 : 1;
+  }
+  return true;
+}
+
 bool is_decimal_field(const Field& field) {
   const bool is_encoded = field.kind == Kind::kDictionary || field.kind == Kind::kRunEnds;
   return is_encoded ? is_decimal_field(field.children[1]) : field.kind == Kind::kDecimal;
@@ -108,7 +121,7 @@ Fault CellDecoder::decode(const Field& field, const ArrayView& array, std::uint6
     cell.text = scratch = decimals_of(slot);
   } else {
     cell.kind = Cell::Kind::kValue;
-    cell.value = value_of(slot);
+    cell.value = kind == Kind::kList ? list_of(slot, /*may_pack=*/true) : value_of(slot);
   }
   if (fault_ != Fault::kNone) cell.kind = Cell::Kind::kNull;
   return fault_;
@@ -308,12 +321,35 @@ Value CellDecoder::fixed_width(const Slot& slot) {
   return value;
 }
 
-Value CellDecoder::list_of(const Slot& slot) {
+std::string_view CellDecoder::floats_of(const Slot& list, Range range) {
+  const Field& field = list.field->children[0];
+  const ArrayView& array = list.array->children[0];
+  if (field.kind != Kind::kFloat || field.width < sizeof(float)) return {};
+  const std::uint64_t length =
+      std::min<std::uint64_t>(array.length, array.items.size() / field.width);
+  if (range.size > length || range.begin > length - range.size ||
+      !has_no_nulls(array.validity, range.begin, range.begin + range.size))
+    return {};
+  return array.items.substr(range.begin * field.width, range.size * field.width);
+}
+
+Value CellDecoder::list_of(const Slot& slot, bool may_pack) {
   const Range range = range_of(slot);
   if (range.size > slot.array->children[0].length) fail(Fault::kDamaged);
   if (fault_ != Fault::kNone || !spend(range.size * kElementBytes)) return {};
+  const std::string_view floats = floats_of(slot, range);
+  if (may_pack && !floats.empty() && floats.size() == range.size * sizeof(float)) {
+    Value::Vector vector(range.size);
+    std::memcpy(vector.data(), floats.data(), floats.size());
+    return vector;
+  }
   Value::List elements;
   elements.reserve(range.size);
+  if (floats.size() == range.size * sizeof(double)) {
+    for (std::size_t at = 0; at < floats.size(); at += sizeof(double))
+      elements.emplace_back(read_as<double>(floats, at));
+    return elements;
+  }
   for (std::uint64_t i = 0; i < range.size && fault_ == Fault::kNone; ++i)
     elements.push_back(nested(child(slot, 0, range.begin + i)));
   return elements;

@@ -27,7 +27,8 @@ class CellDecoder {
   /// The limit applies to all cells together. A nested value counts 8 bytes besides its text.
   explicit CellDecoder(std::uint64_t row_bytes_max) : remaining_bytes_(row_bytes_max) {}
 
-  /// The cell's text may point into `scratch`. After a fault, the cell is null.
+  /// The cell's text may point into `scratch`. After a fault, the cell is null. A cell that is a
+  /// list of F32 without nulls gets a Value::Vector, unless it is empty.
   Fault decode(const Field& field, const ArrayView& array, std::uint64_t index, Cell& cell,
                std::string& scratch);
   /// Spends about as much of the limit as decode() would. After a fault, none of it remains.
@@ -66,7 +67,10 @@ class CellDecoder {
   std::string decimals_of(const Slot& slot);
   Value value_of(const Slot& slot);
   Value fixed_width(const Slot& slot);
-  Value list_of(const Slot& slot);
+  /// A list of F32 without nulls becomes one Value::Vector if `may_pack`, unless it is empty.
+  Value list_of(const Slot& slot, bool may_pack = false);
+  /// The bytes of the elements, if they are F32 or F64 and none is null. Otherwise it is empty.
+  std::string_view floats_of(const Slot& list, Range range);
   Value map_of(const Slot& slot);
   Value struct_of(const Slot& slot);
   Value with_distinct_keys(Value::Object object);

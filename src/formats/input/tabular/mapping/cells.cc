@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/input/tabular/mapping/cells.h"
 
+#include <cmath>
 #include <utility>
 
 #include "base/util/ascii.h"
@@ -8,6 +9,7 @@
 #include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "base/value/document_text.h"
+#include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 #include "formats/input/document_reader.h"
 
@@ -44,6 +46,21 @@ Status read_extended_cell(Cell& cell) {
   cell.kind = Cell::Kind::kValue;
   cell.text = {};
   return Unit{};
+}
+
+bool has_non_finite(const Value& value) {
+  if (const auto* const number = value.as<double>()) return !std::isfinite(*number);
+  if (const auto* const number = value.as<float>()) return !std::isfinite(*number);
+  if (const auto* const vector = value.as<Value::Vector>())
+    return !std::ranges::all_of(*vector, [](float each) { return std::isfinite(each); });
+  const auto* const object = value.as<Value::Object>();
+  const Value::List* const items = object != nullptr ? &object->values : value.as<Value::List>();
+  return items != nullptr && std::ranges::any_of(*items, has_non_finite);
+}
+
+bool has_only(columnar::ScalarKind kind, const Value::List& list) {
+  return std::ranges::all_of(
+      list, [kind](const Value& each) { return !each.is_null() && columnar::holds(kind, each); });
 }
 
 std::string excerpt_of(std::string_view text) { return base::excerpt(text); }

@@ -19,6 +19,10 @@ std::string_view cell_text(const Cell& cell, std::string& buffer);
 std::string_view cell_id(const Cell& cell, std::string& buffer);
 /// Makes a value of each cell that plain JSON would misread. Numbers keep their digits.
 Status read_extended_cell(Cell& cell);
+/// Whether the value has NaN or an infinity, at any depth.
+bool has_non_finite(const Value& value);
+/// Whether all elements are values of this kind. Null is none.
+bool has_only(columnar::ScalarKind kind, const Value::List& list);
 /// At most 80 characters, without control characters.
 std::string excerpt_of(std::string_view text);
 

@@ -111,6 +111,9 @@ bool keeps_cell(const Cell& cell, const HeaderField& field, const Column& column
       (is_scalar && type.kind == ScalarKind::string) ||
       (cell.kind == Cell::Kind::kValue && cell.value == value))
     return true;
+  if (!is_scalar && columnar::is_numeric(type.kind) && cell.kind == Cell::Kind::kValue &&
+      cell.value.is<Value::Vector>())
+    return true;
   if (is_scalar && columnar::is_numeric(type.kind) && !columnar::is_integer(type.kind) &&
       field.declared.empty() && !holds_decimals(cell, column) &&
       !guessed::keeps_float(cell, column, type.kind, value))

@@ -65,7 +65,7 @@ Set of_value(const Value& value) {
   if (value.is<Date>()) return kDate | kDateTime;
   if (value.is<DateTime>()) return kDateTime;
   if (value.is<Blob>()) return kBlob;
-  if (value.is<Value::Vector>()) return lists_of(kFloat);
+  if (value.is<Value::Vector>()) return lists_of(kFloat) | kDocument;
   if (value.is<Value::Object>()) return kDocument;
   if (const auto* text = value.as<std::string>()) return of_string(*text);
   const auto* list = value.as<Value::List>();
@@ -124,6 +124,13 @@ Set of_exact_number(const Value& value) {
   if (integer == nullptr) return 0;
   const bool is_exact = *integer > -kExactMax && *integer < kExactMax;
   return kSigned | kJson | (*integer >= 0 ? kUnsigned : 0) | (is_exact ? kFloat : 0);
+}
+
+Set of_exact_floats(const Value& value) {
+  const auto* const list = value.as<Value::List>();
+  if (!value.is<Value::Vector>() && (list == nullptr || !has_only(ScalarKind::f64, *list)))
+    return 0;
+  return lists_of(kFloat) | (has_non_finite(value) ? 0 : kDocument | kJson);
 }
 
 Set of_header(const HeaderField& field) {

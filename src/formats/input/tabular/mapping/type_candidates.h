@@ -41,5 +41,7 @@ Set of_cell(const Cell& cell);
 Set of_header(const HeaderField& field);
 /// The types that are known to take this value of a frame without a warning.
 Set of_exact_number(const Value& value);
+/// The same for a list of floats.
+Set of_exact_floats(const Value& value);
 
 }  // namespace braid::tabular::candidate
