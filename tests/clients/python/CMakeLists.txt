@@ -9,7 +9,7 @@ set(options LABELS process python PACKAGE MAY_SKIP IMPORTS support
 braid_python_tests(python ${options})
 braid_python_test(python.tour ${PROJECT_SOURCE_DIR}/examples/tour.py ${options})
 braid_label_tests(python storage column_loads float_lists indexes kept_keys kept_keys_model large_batches rankings shapes shredded_history shredded_properties shredded_shapes shredded_storage)
-braid_label_tests(python formats border column_loads endpoints loading matrix plans refresh)
+braid_label_tests(python formats border column_loads declared_types endpoints loading matrix plans refresh wide_tables)
 braid_label_tests(python txn column_loads conflicts constraints corrections declarations derived endings finders join kept_keys merges plans proposals refresh rules shredded_history shredded_storage stale teamwork undo undo_model write_paths)
 braid_label_tests(python query algorithm_defaults apoc declarations derived familiar float_lists gds_catalog gds_equations gds_options indexes inner_statements labels library patterns points rankings round_trips shapes shredded_properties values)
 braid_label_tests(python engine conflicts declarations fork imports operation_procedures process progress proposals requests sharing wording)

@@ -91,6 +91,8 @@ struct Input {
   std::vector<std::size_t>* node_hashes = nullptr;
   /// The input is one of several from which a plan is being inferred.
   bool is_inferred_with_others = false;
+  /// Lets a reader leave the columns unread whose declared type is_bulky().
+  bool skips_bulky_values = false;
   /// The input is an export for a spreadsheet. choose_reading() sets it.
   bool has_apostrophes = false;
   /// The source came with options, so the remedy of an error can name one.

@@ -57,10 +57,22 @@ struct Column {
   bool has_money = false;
   /// The value comes from the name of a directory.
   bool is_partition = false;
+  /// Its cells are null, whatever the file holds (Input::skips_bulky_values).
+  bool is_unread = false;
   /// Set if the cells show less than the file says: timestamps are in UTC, and nested values are
   /// JSON text. Each cell but null then has a `value`, to which this gives its own zones back.
   std::function<Value(const Value&)> restore = {};
 };
+
+/// Whether the values of this declared type are lists of floats, documents or bytes. They may be
+/// large, and they are hardly ever keys.
+inline bool is_bulky(const columnar::PropertyType& type) {
+  using columnar::ScalarKind;
+  const bool is_float = type.kind == ScalarKind::f32 || type.kind == ScalarKind::f64;
+  return type.kind == ScalarKind::json || type.kind == ScalarKind::blob ||
+         (is_float && type.shape != columnar::Shape::scalar);
+}
+
 using Columns = std::vector<Column>;
 
 struct Row {

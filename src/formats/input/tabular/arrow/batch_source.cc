@@ -442,9 +442,14 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
                                     field.name, found->type_name));
       return naming_file(error.with("field", field.name), input.name);
     }
-    is_needed[i] = true;
     const auto type = property_type_of(value_field(field));
     selection.columns.push_back({.name = field.name, .type = type, .values = input.options.values});
+    if (input.skips_bulky_values && type && is_bulky(*type)) {
+      selection.columns.back().is_unread = true;
+      selection.origins.emplace_back();
+      continue;
+    }
+    is_needed[i] = true;
     if (needs_restoring(field)) {
       selection.columns.back().restore = [field](const Value& value) {
         return with_own_zones(field, value);

@@ -244,6 +244,7 @@ Status take_given_key(const Survey& survey, TypeSurvey& type) {
 
 /// Returns early if the sources must be read again.
 Status decide(Survey& survey, const StoredTypes& stored) {
+  if (survey.revisions.is_pending) return Unit{};
   revise_null_words(survey);
   if (survey.revisions.is_pending) return Unit{};
   separate_names(survey);

@@ -2,6 +2,7 @@
 #include "formats/input/tabular/infer/keys.h"
 
 #include <algorithm>
+#include <cmath>
 #include <tuple>
 
 #include "formats/input/tabular/infer/hints.h"
@@ -84,6 +85,20 @@ bool may_hold_ids(const ColumnSurvey& column) {
   return column.is_tracked && column.is_property && held.shape == columnar::Shape::scalar &&
          (held.kind == columnar::ScalarKind::string || columnar::is_integer(held.kind) ||
           has_float_ids);
+}
+
+bool has_fraction(const Cell& cell) {
+  if (cell.kind != Cell::Kind::kValue) return false;
+  if (const auto* const vector = cell.value.as<Value::Vector>())
+    return std::ranges::any_of(*vector, [](float each) { return std::floor(each) < each; });
+  const auto* const list = cell.value.as<Value::List>();
+  return list != nullptr && std::ranges::any_of(*list, [](const Value& each) {
+           return each.is<double>() && std::floor(*each.as<double>()) < *each.as<double>();
+         });
+}
+
+bool may_have_role(const HeaderField& field) {
+  return field.role != ColumnRole::kProperty || field.key == "id" || is_endpoint_name(field.key);
 }
 
 bool is_frame_index(const ColumnSurvey& column) {

@@ -21,6 +21,10 @@ int key_name_rank(const TypeSurvey& type, const HeaderField& field);
 bool names_period(std::string_view key);
 /// Whether the values are text or integers.
 bool may_hold_ids(const ColumnSurvey& column);
+/// Whether the cell is a list with a float that cannot be a key.
+bool has_fraction(const Cell& cell);
+/// Whether the column may hold ids or endpoints, whatever the type of its values.
+bool may_have_role(const HeaderField& field);
 /// Whether it holds the row numbers that are left in a filtered data frame.
 bool is_frame_index(const ColumnSurvey& column);
 bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column);

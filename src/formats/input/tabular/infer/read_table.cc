@@ -35,6 +35,11 @@ bool may_be_written_time(const Cell& cell) {
          std::min(time->day, time->month) <= 12 && std::max(time->day, time->month) <= 31;
 }
 
+void stop_tracking(ColumnSurvey& column) {
+  column.is_tracked = false;
+  column.values = {};
+}
+
 /// Reads the rows of the last table into the survey.
 class InputSurveyor {
  public:
@@ -86,11 +91,11 @@ class InputSurveyor {
     }
     for (const auto& [name, target] : targets_) {
       for (ColumnSurvey* column : target.columns) {
-        if (column == nullptr || column->profile.type().kind != columnar::ScalarKind::f64 ||
-            column->values.has_only_integers())
-          continue;
-        column->is_tracked = false;
-        column->values = {};
+        if (column == nullptr || column->values.has_only_integers()) continue;
+        const columnar::PropertyType held = column->profile.type();
+        if (held.kind == columnar::ScalarKind::f64 ||
+            (held.kind == columnar::ScalarKind::f32 && held.shape == columnar::Shape::scalar))
+          stop_tracking(*column);
       }
     }
     return Unit{};
@@ -232,6 +237,16 @@ class InputSurveyor {
       stated_ = {graph.from_type(*edge).name, graph.to_type(*edge).name};
   }
 
+  /// The values of a column are needed if it has a role, or to tell which types have it.
+  void check_unread_columns() {
+    for (std::size_t i = 0; i < header_.fields.size(); ++i) {
+      const HeaderField& field = header_.fields[i];
+      if ((*columns_)[i].is_unread && field.role != ColumnRole::kIgnored &&
+          (may_have_role(field) || header_.has_row_types()))
+        survey_.revisions.doubt_declared_types();
+    }
+  }
+
   Status read_header(Chunk& chunk) {
     BRAID_ASSIGN(header_, TableHeader::of(chunk, options_, warnings_));
     targets_.clear();
@@ -262,6 +277,7 @@ class InputSurveyor {
     if (is_edge && !header_.find_endpoints() && header_.from == header_.to) guess_endpoints();
     if (is_edge && !header_.has_endpoints()) return missing_endpoints_error();
     describe_table();
+    check_unread_columns();
     if (header_.has_row_types() || header_.fields.empty()) return Unit{};
     BRAID_TRY(select(name_, is_edge, options_.type.empty()));
     for (std::size_t i = 0; i < header_.fields.size(); ++i) {
@@ -358,6 +374,7 @@ class InputSurveyor {
 
   Status bind(std::size_t index) {
     const HeaderField& field = header_.fields[index];
+    const Column& read = (*columns_)[index];
     TypeSurvey& type = *target_->type;
     ColumnSurvey* column = existing_column(index);
     if (column == nullptr) {
@@ -378,13 +395,20 @@ class InputSurveyor {
       const bool has_ids =
           type.is_edge || (table_.states_ids && header_.id != kNoColumn && !has_records_);
       column->is_tracked = has_ids ? field.key == "id" || index == header_.id : may_identify;
+      if (!survey_.revisions.doubts_declared_types) {
+        column->profile.trust_declared_type();
+        if (read.type && is_bulky(*read.type) && !may_have_role(field))
+          column->is_passed_over = std::exchange(column->is_tracked, false);
+      }
     } else if (target_->bound.contains(column)) {
       return column_error(ErrorCode::type_error, "two columns have the same name", field.column,
                           repeated_column_hint(index, field.name));
     }
-    column->profile.declare(field, (*columns_)[index]);
+    column->profile.declare(field, read);
+    if (column->is_passed_over && !(read.type && is_bulky(*read.type)))
+      survey_.revisions.doubt_declared_types();
     column->spellings[index_] = spelling_of(index);
-    const Column& read = (*columns_)[index];
+    if (read.is_unread) column->is_unread = true;
     if (is_export_ && !read.type) column->is_exported = true;
     column->readings[index_] = {read.values.decimal_mark, read.values.date_order, read.has_commas};
     target_->columns[index] = column;
@@ -490,6 +514,10 @@ class InputSurveyor {
       if (column.guessed != nullptr && column.misfit.empty() &&
           needs_wider_type(cell, header_.fields[i], (*columns_)[i], column.guessed->type))
         column.misfit = '"' + excerpt_of(cell_text(cell, buffer_)) + '"';
+      if (column.is_tracked && has_fraction(cell)) {
+        stop_tracking(column);
+        column.elements = {};
+      }
       if (!column.is_tracked) continue;
       const std::string_view id = cell_id(cell, buffer_);
       if (cell.kind == Cell::Kind::kValue && cell.value.is<double>() && id == "NaN") continue;

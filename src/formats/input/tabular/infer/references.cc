@@ -122,7 +122,7 @@ class ReferenceFinder {
 
   std::optional<Reference> guessed() {
     if (std::optional<Reference> list = listed()) return list;
-    if (column_.profile.is_blank()) return expected();
+    if (column_.profile.is_blank() && !column_.is_unread) return expected();
     if (!(may_hold_ids(column_) || has_integers_as_floats()) || column_.values.size() == 0)
       return std::nullopt;
     if (&column_ == type_.key && key_name_rank(type_, column_.field) >= kCertainKeyRank)

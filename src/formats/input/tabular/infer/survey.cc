@@ -11,6 +11,7 @@
 #include "formats/input/tabular/json/json_source.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/row_ids.h"
 #include "formats/input/tabular/row_mapper.h"
 
 namespace braid::tabular::infer {
@@ -37,6 +38,8 @@ class SourceSurveyor {
     for (const LoadSource& source : sources) {
       const InputOptions& own =
           survey.proposal.options.emplace_back(source.options ? *source.options : InputOptions());
+      // It may name a column of any type.
+      if (!own.references.empty()) survey.revisions.doubts_declared_types = true;
       names_.insert(own.type.empty() ? join_words(file_words(source.name)) : own.type);
     }
   }
@@ -54,6 +57,9 @@ class SourceSurveyor {
     if (input.planned.date_order != DateOrder::kDetect) values.date_order = DateOrder::kDetect;
     input.elements_max = options_.memory_bytes / load::kElementPeakBytes;
     input.memory_bytes = set_bytes_max();
+    // A schema depends on the nulls in lists. Bad rows and the ids of rows have all their values.
+    input.skips_bulky_values = options_.is_schemaless && !survey_.revisions.doubts_declared_types &&
+                               !options_.skip_bad_rows && !names_row_ids(input.options);
     input.record_bytes_max = std::clamp<std::uint64_t>(
         options_.memory_bytes / 4, kLoadMemoryBytesMin / 4, input.record_bytes_max);
     input.poll = [this] { return report(); };
@@ -180,6 +186,7 @@ Status survey_sources(std::vector<LoadSource> sources, const InferOptions& optio
   }
   for (TypeSurvey& type : survey.types) {
     for (ColumnSurvey& column : type.columns) {
+      if (column.profile.lacks_evidence()) survey.revisions.doubt_declared_types();
       column.values.remove("");
       for (const std::string& word : column.profile.null_words()) column.values.remove(word);
     }

@@ -72,6 +72,10 @@ struct ColumnSurvey {
   /// Only of a column that may be a key, or refer to one.
   ValueSet values;
   bool is_tracked = false;
+  /// It would be tracked, but its file declares a type that is_bulky().
+  bool is_passed_over = false;
+  /// A table has left it unread, so `profile` may be blank although it has values.
+  bool is_unread = false;
   /// Those in the cells that look like lists, and what separates them there.
   ValueSet elements;
   char separator = 0;
@@ -213,8 +217,14 @@ struct Revisions {
   std::vector<load::Warning> warnings;
   /// The TypeSurvey::tuples to collect, by the index of the type.
   std::map<std::size_t, std::set<Tuple>> tuples;
+  /// A declared type has not sufficed, so every value is read and tried.
+  bool doubts_declared_types = false;
   /// The sources must be read again.
   bool is_pending = false;
+
+  void doubt_declared_types() {
+    if (!std::exchange(doubts_declared_types, true)) is_pending = true;
+  }
 };
 
 struct Survey {

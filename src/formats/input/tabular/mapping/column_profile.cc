@@ -50,6 +50,19 @@ bool is_empty_list(const Cell& cell) {
   return list != nullptr && list->empty();
 }
 
+/// Without converting it. A file may store numbers and dates as strings, so those do not count.
+bool has_declared_type(const Cell& cell, const columnar::PropertyType& type) {
+  using columnar::ScalarKind;
+  if (cell.kind != Cell::Kind::kValue)
+    return cell.kind == Cell::Kind::kJson && type.kind == ScalarKind::json;
+  if (type.shape == columnar::Shape::scalar) return type.kind != ScalarKind::string;
+  const bool is_list = type.shape == columnar::Shape::list;
+  if (const auto* const vector = cell.value.as<Value::Vector>())
+    return type.kind == ScalarKind::f32 && (is_list || vector->size() == type.vector_size);
+  const auto* const list = cell.value.as<Value::List>();
+  return is_list && list != nullptr && has_only(type.kind, *list);
+}
+
 /// R's readr writes 1000 as 1e3. Without other numbers in its column, that is taken for a code.
 bool is_short_exponent(std::string_view text) {
   return text.size() == 3 && text[1] == 'e' && text[0] != '0' && plain_number(text, '.');
@@ -179,6 +192,7 @@ void ColumnProfile::declare(const HeaderField& field, const Column& column) {
   if (field.is_requested && field.declared != "point") require_type(field);
   declared_ = !is_declared_ || declared_ == stated ? stated : std::nullopt;
   is_declared_ = true;
+  has_untried_ = has_untried_ || column.is_unread;
   fraction_sizes_.clear();  // another program may have written this table
   has_stated_type_ =
       has_stated_type_ || !field.declared.empty() || (stated && stated != columnar::PropertyType());
@@ -216,6 +230,16 @@ bool ColumnProfile::changes_nothing(const Cell& cell, const HeaderField& field) 
   return cell.kind == Cell::Kind::kValue && field.declared.empty() && required_ == 0 &&
          (!declared_ || declared_->shape == columnar::Shape::scalar) && candidates_ != 0 &&
          (candidates_ & ~candidate::of_exact_number(cell.value)) == 0;
+}
+
+bool ColumnProfile::add_declared(const Cell& cell, const HeaderField& field, std::uint64_t line) {
+  if (!declared_ || !candidate::has_declared_type(cell, *declared_)) return false;
+  if (++values_ == 1 && declared_->shape == columnar::Shape::scalar &&
+      columnar::is_numeric(declared_->kind))
+    serial_ = date_serial_warning(cell, field, line);
+  if (candidate::is_empty_list(cell)) ++empty_lists_;
+  has_untried_ = true;
+  return true;
 }
 
 ColumnProfile::Candidates ColumnProfile::types_shown(const Cell& cell, const HeaderField& field,
@@ -257,6 +281,7 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
     add_blank(cell);
     return;
   }
+  if (trusts_declared_ && add_declared(cell, field, line)) return;
   if (!has_stated_type_) written_.add(cell, field, column, line, candidates_);
   if (++values_ > 1 && changes_nothing(cell, field)) {
     ++typed_values_;
@@ -277,6 +302,7 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if (is_integer) unproven &= ~(candidate::kSigned | candidate::kUnsigned | candidate::kFloat);
   if (cell.kind == Cell::Kind::kString || (shown & candidate::kSigned) != 0)
     unproven &= ~candidate::kJson;
+  if (cell.kind == Cell::Kind::kValue) unproven &= ~candidate::of_exact_floats(cell.value);
   try_candidates(unproven & ~candidate::kDocument, cell, column, line);
   if ((unproven & candidate::kDocument) != 0)
     try_candidates(candidate::kDocument, candidate::as_document(cell, field), column, line);
@@ -285,6 +311,7 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
       cell.text.find(',') != std::string_view::npos)
     candidates_ &= ~candidate::kSigned;
   if (declared_ && declared_->shape != columnar::Shape::scalar &&
+      !candidate::has_declared_type(cell, *declared_) &&
       !candidate::accepts(*declared_, cell, column))
     declared_.reset();
   if (required_ != 0 && keep_required(cell, column, before)) return;

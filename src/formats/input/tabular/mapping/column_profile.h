@@ -32,6 +32,11 @@ class ColumnProfile {
  public:
   /// Applies the type that a header or a file's schema declares. Call it before add().
   void declare(const HeaderField& field, const Column& column);
+  /// From now on, add() only counts the cells that plainly have the type that their file declares.
+  void trust_declared_type() { trusts_declared_ = true; }
+  /// Whether that type has failed after cells were left untried or unread. type() is then unknown,
+  /// and a new profile must see all cells again.
+  bool lacks_evidence() const { return has_untried_ && !declared_; }
   /// Requires: the cell is neither absent nor null.
   void add(const Cell& cell, const HeaderField& field, const Column& column, std::uint64_t line);
 
@@ -73,6 +78,8 @@ class ColumnProfile {
   void add_blank(const Cell& cell);
   /// Whether the cell is a number of a frame that all candidates take.
   bool changes_nothing(const Cell& cell, const HeaderField& field) const;
+  /// Returns false, and does nothing, unless the cell plainly has the type that its file declares.
+  bool add_declared(const Cell& cell, const HeaderField& field, std::uint64_t line);
   bool means_null(std::string_view word) const;
   /// Removes the candidates of `unproven` that do not accept the cell.
   void try_candidates(Candidates unproven, const Cell& cell, const Column& column,
@@ -98,6 +105,9 @@ class ColumnProfile {
   /// The types that an option allows; 0 if text may take their place.
   Candidates required_ = 0;
   bool is_declared_ = false;
+  bool trusts_declared_ = false;
+  /// `candidates_` does not account for all cells.
+  bool has_untried_ = false;
   /// A header or a file's schema states a type.
   bool is_stated_ = false;
   /// The same, except for a format that only stores the values as strings.
