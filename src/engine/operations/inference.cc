@@ -67,6 +67,7 @@ Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot&
     }
     BRAID_ASSIGN(QueryCursor cursor, head.stream(query, {}, options));
     for (bool has_more = true; has_more;) {
+      BRAID_TRY(call.host().hold(0));
       BRAID_ASSIGN(const auto rows, cursor.next());
       has_more = add(rows);
     }

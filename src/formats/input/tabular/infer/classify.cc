@@ -51,7 +51,7 @@ class Classifier {
 
   void for_undecided(void (Classifier::*rule)(TypeSurvey&)) {
     for (TypeSurvey& type : types_) {
-      if (type.is_undecided) (this->*rule)(type);
+      if (type.is_undecided && survey_.poll()) (this->*rule)(type);
     }
   }
 

@@ -82,7 +82,7 @@ class CompositeFinder {
       }
     }
     for (std::size_t i = 0; i < types_.size(); ++i) {
-      if (types_[i].tables.empty()) continue;
+      if (types_[i].tables.empty() || !survey_.poll()) continue;
       const TableSurvey& table = survey_.table_of(types_[i]);
       for (const ForeignKey& key : table.info.foreign_keys) {
         if (key.columns.size() > 1) add_declared(types_[i], key);

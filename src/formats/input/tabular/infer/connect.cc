@@ -20,6 +20,7 @@ class TypeConnector {
   Status run() {
     const std::size_t count = types_.size();  // the types of created nodes follow
     for (std::size_t i = 0; i < count; ++i) {
+      BRAID_TRY(survey_.poll());
       if (types_[i].is_edge) BRAID_TRY(connect(types_[i]));
     }
     report_endpoints();
@@ -34,6 +35,7 @@ class TypeConnector {
     }
     for (std::size_t i = 0; i < count; ++i) {
       TypeSurvey& type = types_[i];
+      BRAID_TRY(survey_.poll());
       report_declared_keys(type);
       std::vector<Reference> accepted;
       for (Reference& each : type.references) {

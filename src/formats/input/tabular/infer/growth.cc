@@ -320,6 +320,7 @@ class SchemaGrower {
                                   ? !column.misfit.empty()
                                   : schema::guess_word(wider_type(property.type, own)) != word;
     if (!needs_change && (!type.is_stored || stored.is_key_member(index))) return Unit{};
+    BRAID_TRY(survey_.poll());
     BRAID_ASSIGN(const bool has_values, survey_.context.has_values(stored, type.is_edge, index));
     if (!has_values && schema::guess_word(own) != word &&
         (!stored.is_key_member(index) || own.kind == columnar::ScalarKind::string ||
@@ -344,6 +345,7 @@ class SchemaGrower {
     if (own == schema::kBlankGuess && was == schema::kEmptyGuess) return settle(own);
     if (column.profile.is_blank() || own == was) return Unit{};
     if (own == word || column.is_exported) return settle(word);
+    BRAID_TRY(survey_.poll());
     BRAID_ASSIGN(const bool has_values,
                  survey_.context.has_values(change.type, change.is_edge, change.property));
     if (!has_values) {
@@ -486,6 +488,7 @@ class SchemaGrower {
     const auto index = lookups_of(false, *stored).properties.find(reference.column->field.name);
     if (!index || new_.contains(&survey_.types[reference.type]) || reference.is_given) return true;
     if (!type.is_stored) return reference.column->is_new;
+    BRAID_TRY(survey_.poll());
     BRAID_ASSIGN(const bool has_values, survey_.context.has_values(*stored, false, *index));
     return !has_values;
   }

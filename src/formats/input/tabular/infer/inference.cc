@@ -251,6 +251,7 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   shorten_names(survey);
   for (TypeSurvey& type : survey.types) {
     if (type.is_edge) continue;
+    BRAID_TRY(survey.poll());
     choose_key(survey, type);
     const schema::Schema* const graph = survey.context.plan.graph;
     if (graph != nullptr) BRAID_TRY(change_key(survey, *graph, type));
@@ -270,13 +271,18 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   if (std::ranges::none_of(survey.tables, &TableSurvey::is_opaque))
     BRAID_TRY(connect_types(survey));
   if (survey.revisions.is_pending) return Unit{};
+  BRAID_TRY(survey.poll());
   find_composites(survey);
   if (survey.revisions.is_pending) return Unit{};
   BRAID_TRY(add_given_references(survey));
   name_types(survey);
+  BRAID_TRY(survey.poll());
   BRAID_TRY(write_schema(survey));
+  BRAID_TRY(survey.poll());
   BRAID_TRY(grow_schema(survey));
+  BRAID_TRY(survey.poll());
   write_plan(survey);
+  BRAID_TRY(survey.poll());
   write_declarations(survey);
   return Unit{};
 }
@@ -325,7 +331,9 @@ Result<SchemaProposal> run_passes(std::size_t count, const SourceOpener& open,
     BRAID_TRY(survey_sources(std::move(sources), options, survey));
     context.bad_row = nullptr;
     context.hold = Context().hold;  // a further pass needs the same memory
-    BRAID_TRY(decide(survey, context.stored));
+    const Status decided = decide(survey, context.stored);
+    BRAID_TRY(survey.poll());  // a step that has ended early may have misled the next
+    BRAID_TRY(decided);
     if (std::exchange(revisions.is_pending, false)) continue;
     keep_settled_warnings(survey);
     for (const load::Warning& each : survey.warnings) {

@@ -323,7 +323,8 @@ std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type, b
     return !table.has_records && !table.has_row_types && !table.states_ids &&
            table.role != FileRole::kNodes;
   };
-  if (type.tables.empty() || !std::ranges::all_of(type.tables, is_plain)) return found;
+  if (type.tables.empty() || !std::ranges::all_of(type.tables, is_plain) || !survey.poll())
+    return found;
   // A database that declares foreign keys is taken at its word.
   const bool is_declared = std::ranges::any_of(survey.tables, [&](const TableSurvey& table) {
     return table.source == survey.table_of(type).source && !table.info.foreign_keys.empty();
@@ -332,6 +333,7 @@ std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type, b
   const TargetColumns targets = target_columns_of(survey);
   for (ColumnSurvey& column : type.columns) {
     if (!column.is_property || planned.contains(column.field.key)) continue;
+    if (column.is_tracked && !survey.poll()) break;
     ReferenceFinder finder(survey, targets, type, column, is_for_edges);
     if (auto reference = is_declared ? finder.declared() : finder.guessed())
       found.push_back(*std::move(reference));

@@ -85,6 +85,7 @@ class SourceSurveyor {
     });
   }
   Status check_options() const { return opener_.check_options(); }
+  const LoadProgress& progress() const { return progress_; }
 
  private:
   /// Sets are copied as they grow.
@@ -149,6 +150,11 @@ bool TypeSurvey::is_called(std::string_view text) const {
   return is_same_type_name(source_name, text) || is_same_type_name(short_name, text);
 }
 
+Status Survey::poll() const {
+  if (polled_ && report) polled_ = report();
+  return polled_;
+}
+
 void Survey::warn(base::WarningCode kind, std::string message, const std::string& file,
                   const std::string& column) {
   for (; indexed_warnings_ < warnings.size(); ++indexed_warnings_) {
@@ -179,6 +185,10 @@ Status survey_sources(std::vector<LoadSource> sources, const InferOptions& optio
     if (!read) return naming_file(read.error(), file);
   }
   BRAID_TRY(surveyor.check_options());
+  if (options.progress)
+    survey.report = [&options, progress = surveyor.progress()] {
+      return options.progress(progress);
+    };
   bool is_sampled = false;
   for (ValueSet* set : value_sets_of(survey)) {
     set->compact();

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -245,6 +246,12 @@ struct Survey {
   /// The notes for the plan, by whether the type is of edges and by its name.
   std::map<std::pair<bool, std::string>, std::vector<schema::LoadClause>> notes;
 
+  /// Calls InferOptions::progress. survey_sources() sets it.
+  std::function<Status()> report = {};
+
+  /// Fails once the inference must stop, and at each later call. So a step that returns no status
+  /// may just end early.
+  Status poll() const;
   /// Requires: the type has a table.
   const TableSurvey& table_of(const TypeSurvey& type) const { return tables[*type.tables.begin()]; }
   /// It ignores a repetition.
@@ -259,6 +266,7 @@ struct Survey {
   /// The message, file and column of the first `indexed_warnings_` of `warnings`.
   std::set<std::tuple<std::string, std::string, std::string>> warned_;
   std::size_t indexed_warnings_ = 0;
+  mutable Status polled_ = Unit{};
 };
 
 /// Reads all rows.
