@@ -71,13 +71,17 @@ void MovedRows::add_later(std::string_view id, const RowFields& row) {
   const Cells cells = cells_of(row, *number);
   if (const auto own = sample_.find(sample_rank(*number)); own != sample_.end())
     own->second.own_agreement = count_shared(own->second.cells.all, cells.all);
+  // Most witnesses of a wide row lead to the same earlier row.
+  std::map<const Sampled*, std::size_t> agreements;
   for (const std::uint64_t hash : cells.witnesses) {
     const auto found = witnesses_.find(hash);
     if (found == witnesses_.end()) continue;
     Witness& witness = found->second;
     ++witness.later_count;
     witness.number = *number;
-    witness.agreement = count_shared(witness.row->cells.all, cells.all);
+    const auto [known, is_new] = agreements.try_emplace(witness.row);
+    if (is_new) known->second = count_shared(witness.row->cells.all, cells.all);
+    witness.agreement = known->second;
   }
 }
 
