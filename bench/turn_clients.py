@@ -147,7 +147,7 @@ class Pgvector(Client):
 
     def encoded(self, vector: list[float]) -> bytes:
         """pgvector's binary format."""
-        return struct.pack(f">HH{DIMENSIONS}f", DIMENSIONS, 0, *vector)
+        return struct.pack(f">HH{len(vector)}f", len(vector), 0, *vector)
 
     def load(self, workload: Workload) -> None:
         cursor = self.connection.execute(TABLES)

@@ -11,6 +11,7 @@ A step has `text`, and optionally `parameters`, `write`, `timed` (default true) 
 `branch` or `revision`. A statement is prepared on its first use, which counts towards that step.
 A step is timed until the host language has its rows.
 The answer has `ms`, the median of the timed steps, and the last step's `rows`; or it has `error`.
+A peer adds `written_bytes`, the median of what its process wrote during a timed step.
 """
 
 import argparse
