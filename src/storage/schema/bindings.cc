@@ -50,9 +50,12 @@ bool is_guessed_integer_key(const NamedList& plan, const NodeKind& kind) {
 std::vector<std::string> properties_of(const RecordType& type,
                                        std::span<const std::string> columns) {
   std::vector<std::string> names(columns.begin(), columns.end());
+  std::optional<PropertyFinder> finder;
   for (std::string& name : names) {
     if (type.is_schemaless || std::ranges::count(kPlanEndpoints, name) > 0) continue;
-    if (const auto index = property_of_column(type, name)) name = type.properties[*index].name;
+    if (type.property_index(name)) continue;
+    if (!finder) finder.emplace(type);
+    if (const auto index = finder->find(name)) name = type.properties[*index].name;
   }
   return names;
 }

@@ -26,15 +26,18 @@ template <class Item, class... Rules>
 Pairing pair_up(const std::vector<Item>& earlier, const std::vector<Item>& later,
                 const Rules&... rules) {
   Pairing pairing(later.size());
-  std::vector<bool> is_taken(earlier.size());
+  std::set<std::size_t> unpaired;
+  for (std::size_t j = 0; j < earlier.size(); ++j) unpaired.insert(unpaired.end(), j);
   const auto apply = [&](const auto& corresponds) {
-    for (std::size_t i = 0; i < later.size(); ++i) {
+    for (std::size_t i = 0; i < later.size() && !unpaired.empty(); ++i) {
       // Counterparts usually have the same index, so the search starts there.
-      for (std::size_t step = 0; !pairing[i] && step < earlier.size(); ++step) {
-        const std::size_t j = (i + step) % earlier.size();
-        if (is_taken[j] || !corresponds(earlier[j], later[i])) continue;
-        pairing[i] = j;
-        is_taken[j] = true;
+      auto at = unpaired.lower_bound(i % earlier.size());
+      for (std::size_t step = 0; !pairing[i] && step < unpaired.size(); ++step, ++at) {
+        if (at == unpaired.end()) at = unpaired.begin();
+        if (!corresponds(earlier[*at], later[i])) continue;
+        pairing[i] = *at;
+        unpaired.erase(at);
+        break;
       }
     }
   };

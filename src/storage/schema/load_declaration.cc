@@ -2,6 +2,8 @@
 #include "storage/schema/load_declaration.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -100,6 +102,30 @@ const LoadClause* rival_of(const LoadClause& clause, const NamedDeclaration* pla
   return find_clause(plan, clause.word, clause.arguments.front());
 }
 
+/// The word of a clause, and its first argument if it may occur once for each.
+using ClauseMatter = std::pair<std::string_view, std::string_view>;
+
+ClauseMatter matter_decided_by(const LoadClause& clause) {
+  return {clause.word, form_of(clause)->repeats ? std::string_view(clause.arguments.front()) : ""};
+}
+
+/// rival_of() for many clauses. The plan may be null, and outlives it.
+class ClauseRivals {
+ public:
+  explicit ClauseRivals(const NamedDeclaration* plan) {
+    if (plan == nullptr) return;
+    for (const LoadClause& each : plan->clauses) all_.try_emplace(matter_decided_by(each), &each);
+  }
+
+  const LoadClause* of(const LoadClause& clause) const {
+    const auto found = all_.find(matter_decided_by(clause));
+    return found == all_.end() ? nullptr : found->second;
+  }
+
+ private:
+  std::map<ClauseMatter, const LoadClause*> all_;
+};
+
 bool are_same_clause(const LoadClause* one, const LoadClause* other) {
   return one == nullptr || other == nullptr ? one == other : *one == *other;
 }
@@ -121,13 +147,18 @@ std::ptrdiff_t rank_of_guess(const LoadClause& clause) {
   return found == std::end(kWider) ? 0 : found - kWider + 1;
 }
 
-/// Whether a `rename` of `newer` states the type of the clause's column.
-bool has_stated_type(const LoadClause& clause, const NamedDeclaration& newer) {
-  return std::ranges::any_of(newer.clauses, [&](const LoadClause& each) {
-    if (each.word != "rename" || each.arguments[1].find(':', 1) == std::string::npos) return false;
-    if (clause.word == "column") return each.arguments[1].starts_with(clause.arguments[0] + ':');
-    return clause.word == "rename" && each.arguments[0] == clause.arguments[0];
-  });
+/// The `rename` and `column` clauses whose column gets a type from a `rename` of `newer`.
+std::set<ClauseMatter> matters_with_stated_types(const NamedDeclaration& newer) {
+  std::set<ClauseMatter> matters;
+  for (const auto& [word, arguments] : newer.clauses) {
+    if (word != "rename") continue;
+    const std::string_view target = arguments[1];
+    for (auto at = target.find(':', 1); at != std::string::npos; at = target.find(':', at + 1)) {
+      matters.emplace("rename", arguments[0]);
+      matters.emplace("column", target.substr(0, at));
+    }
+  }
+  return matters;
 }
 
 std::string problem_of_options(const LoadClause& options) {
@@ -145,13 +176,14 @@ std::string problem_of_options(const LoadClause& options) {
 
 /// `plan` without the clauses that `newer` replaces.
 NamedDeclaration without_replaced(NamedDeclaration plan, const NamedDeclaration& newer) {
+  const ClauseRivals rivals(&newer);
+  const std::set<ClauseMatter> stated = matters_with_stated_types(newer);
   std::erase_if(plan.clauses, [&](const LoadClause& clause) {
-    return rival_of(clause, &newer) != nullptr &&
+    return rivals.of(clause) != nullptr &&
            (is_note(clause) || clause.word == "match" || clause.word == "options" ||
             (clause.word == "key" &&
              std::ranges::equal(clause.arguments, arguments_of(&newer, "former_key"))) ||
-            ((clause.word == "rename" || clause.word == "column") &&
-             has_stated_type(clause, newer)));
+            stated.contains(matter_decided_by(clause)));
   });
   return plan;
 }
@@ -303,10 +335,13 @@ std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,
       (!describes_table(base) && !have_same_ids(ours, theirs)))
     return std::nullopt;
   NamedDeclaration merged = load_declaration(ours.is_edge, ours.labels.front());
+  const ClauseRivals in_base(base);
+  std::set<ClauseMatter> decided;
   for (const NamedDeclaration* const side : {&ours, &theirs}) {
+    const ClauseRivals in_other(side == &ours ? &theirs : &ours);
     for (const LoadClause& clause : side->clauses) {
-      const LoadClause* const was = rival_of(clause, base);
-      const LoadClause* const other = rival_of(clause, side == &ours ? &theirs : &ours);
+      const LoadClause* const was = in_base.of(clause);
+      const LoadClause* const other = in_other.of(clause);
       if (are_same_clause(&clause, was) && !are_same_clause(other, was)) continue;
       if (!are_same_clause(&clause, other) && !are_same_clause(other, was)) {
         const bool is_guess = clause.word == "guessed";
@@ -315,9 +350,13 @@ std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,
         if (!is_guess && clause.word != "column" && form_of(clause)->use != Use::kPreference)
           return std::nullopt;
       }
-      add_clause(merged, clause);
+      if (decided.insert(matter_decided_by(clause)).second) merged.clauses.push_back(clause);
     }
   }
+  const auto by_form = [](const LoadClause& one, const LoadClause& other) {
+    return one.word != other.word && form_of(one) < form_of(other);
+  };
+  std::ranges::stable_sort(merged.clauses, by_form);
   return merged;
 }
 
@@ -329,8 +368,12 @@ Result<NamedList> with_plan(NamedList list, const NamedList& more) {
       const NamedDeclaration kept = without_replaced(*found, each);
       if (!kept.is_plan() || !kept.clauses.empty()) merged = merge_plans(nullptr, kept, each);
       // The order of the clauses is no reason for a new schema.
-      if (merged && found->is_plan() &&
-          std::ranges::is_permutation(found->clauses, merged->clauses))
+      const ClauseRivals stored(&*found);
+      const auto is_stored = [&](const LoadClause& one) {
+        return are_same_clause(stored.of(one), &one);
+      };
+      if (merged && found->is_plan() && found->clauses.size() == merged->clauses.size() &&
+          std::ranges::all_of(merged->clauses, is_stored))
         continue;
     }
     if (!merged) {

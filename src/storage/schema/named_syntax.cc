@@ -177,12 +177,14 @@ Result<NamedDeclaration> parse_named(TokenReader& tokens, bool is_constraint) {
 }
 
 Result<NamedDeclaration> parse_load(TokenReader& tokens) {
-  constexpr std::size_t kClausesMax = 16'384;
+  // A table may have 16,384 columns, and a plan several clauses for each.
+  constexpr std::size_t kClausesMax = 131'072;
   BRAID_ASSIGN(const std::size_t element, read_choice(tokens, kElementWords));
   BRAID_ASSIGN(const Token label, read_quotable(tokens, "a label or edge type"));
   NamedDeclaration out = load_declaration(element == 1, label.text);
   out.span = label.span;
   BRAID_TRY(tokens.expect_symbol("{", "\"{\""));
+  std::set<std::pair<std::string, std::string>> subjects;
   for (;;) {
     BRAID_ASSIGN(const bool is_complete, tokens.take_symbol("}"));
     if (is_complete) return out;
@@ -195,8 +197,16 @@ Result<NamedDeclaration> parse_load(TokenReader& tokens) {
     }
     std::string problem = problem_of(clause, out.is_edge);
     if (out.clauses.size() == kClausesMax) problem = "too many clauses; remove some";
-    if (problem.empty() && !add_clause(out, std::move(clause)))
+    const bool is_new =
+        !clause.arguments.empty() && subjects.emplace(clause.word, clause.arguments.front()).second;
+    // In the printed order, a word that has occurred twice needs no search of the earlier clauses.
+    const std::size_t count = out.clauses.size();
+    if (problem.empty() && is_new && count > 1 && out.clauses[count - 2].word == clause.word &&
+        out.clauses.back().word == clause.word) {
+      out.clauses.push_back(std::move(clause));
+    } else if (problem.empty() && !add_clause(out, std::move(clause))) {
       problem = "an earlier clause decides the same; keep one";
+    }
     if (!problem.empty()) return Error(ErrorCode::parse_error, problem).at(word.span);
   }
 }

@@ -8,6 +8,7 @@
 #include <simdjson.h>
 
 #include "base/value/document.h"
+#include "base/value/float_list.h"
 #include "base/value/value_text.h"
 #include "formats/input/row_elements.h"
 #include "formats/input/tabular/arrow/scalars.h"
@@ -343,13 +344,10 @@ Value CellDecoder::list_of(const Slot& slot, bool may_pack) {
     std::memcpy(vector.data(), floats.data(), floats.size());
     return vector;
   }
+  if (floats.size() == range.size * sizeof(double))
+    return columnar::float_list({floats, columnar::FloatSpan::Layout::kDoubles});
   Value::List elements;
   elements.reserve(range.size);
-  if (floats.size() == range.size * sizeof(double)) {
-    for (std::size_t at = 0; at < floats.size(); at += sizeof(double))
-      elements.emplace_back(read_as<double>(floats, at));
-    return elements;
-  }
   for (std::uint64_t i = 0; i < range.size && fault_ == Fault::kNone; ++i)
     elements.push_back(nested(child(slot, 0, range.begin + i)));
   return elements;

@@ -9,6 +9,7 @@
 #include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "base/value/document_text.h"
+#include "base/value/float_list.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 #include "formats/input/document_reader.h"
@@ -49,6 +50,7 @@ Status read_extended_cell(Cell& cell) {
 }
 
 bool has_non_finite(const Value& value) {
+  if (columnar::floats_of(value)) return false;
   if (const auto* const number = value.as<double>()) return !std::isfinite(*number);
   if (const auto* const number = value.as<float>()) return !std::isfinite(*number);
   if (const auto* const vector = value.as<Value::Vector>())

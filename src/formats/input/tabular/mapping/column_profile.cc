@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/value/float_list.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/guessed_types.h"
@@ -46,6 +47,7 @@ bool accepts(const columnar::PropertyType& type, const Cell& cell, const Column&
 
 bool is_empty_list(const Cell& cell) {
   if (cell.kind != Cell::Kind::kValue) return cell.kind != Cell::Kind::kString && cell.text == "[]";
+  if (columnar::floats_of(cell.value)) return false;
   const auto* const list = cell.value.as<Value::List>();
   return list != nullptr && list->empty();
 }
@@ -59,6 +61,7 @@ bool has_declared_type(const Cell& cell, const columnar::PropertyType& type) {
   const bool is_list = type.shape == columnar::Shape::list;
   if (const auto* const vector = cell.value.as<Value::Vector>())
     return type.kind == ScalarKind::f32 && (is_list || vector->size() == type.vector_size);
+  if (columnar::floats_of(cell.value)) return is_list && type.kind == ScalarKind::f64;
   const auto* const list = cell.value.as<Value::List>();
   return is_list && list != nullptr && has_only(type.kind, *list);
 }

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/util/ascii.h"
+#include "base/value/float_list.h"
 #include "base/value/json_text.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
@@ -65,7 +66,7 @@ Set of_value(const Value& value) {
   if (value.is<Date>()) return kDate | kDateTime;
   if (value.is<DateTime>()) return kDateTime;
   if (value.is<Blob>()) return kBlob;
-  if (value.is<Value::Vector>()) return lists_of(kFloat) | kDocument;
+  if (value.is<Value::Vector>() || columnar::floats_of(value)) return lists_of(kFloat) | kDocument;
   if (value.is<Value::Object>()) return kDocument;
   if (const auto* text = value.as<std::string>()) return of_string(*text);
   const auto* list = value.as<Value::List>();
@@ -127,6 +128,7 @@ Set of_exact_number(const Value& value) {
 }
 
 Set of_exact_floats(const Value& value) {
+  if (columnar::floats_of(value)) return lists_of(kFloat) | kDocument | kJson;
   const auto* const list = value.as<Value::List>();
   if (!value.is<Value::Vector>() && (list == nullptr || !has_only(ScalarKind::f64, *list)))
     return 0;
