@@ -2,6 +2,7 @@
 """The keys and foreign keys that a load has inferred bind every writer."""
 
 import contextlib
+import json
 import random
 import subprocess
 import threading
@@ -9,7 +10,7 @@ import time
 import unittest
 
 import braid
-from python_case import BRAID, TIMEOUT
+from python_case import BRAID, TIMEOUT, FolderCase
 from refresh_case import RefreshCase
 
 CUSTOMERS = "id,name,email\n1,Ann,a@example.org\n2,Bob,b@example.org\n3,Cat,c@example.org\n"
@@ -209,6 +210,32 @@ class ForeignKeys(Shop):
                     self.graph.revert(rng.choice(self.graph.log(3)[:2]).id, strategy="theirs")
                 self.assert_bound()
         self.assertGreater(merged, ROUNDS // 2)
+
+
+class RowRules(Shop):
+    def test_a_load_connects_hidden_rows_and_does_not_count_them(self):
+        self.graph.execute("CREATE (:Order {id: 14, customer_id: 4, total: 99})")
+        self.graph.close()
+        self.file("policy.yaml", json.dumps({
+            "version": 1,
+            "rules": [{"id": "all", "allow": {"actors": "*",
+                                              "actions": ["*"]}}],
+            "row_rules": [{"actors": {"actor": "bob"}, "type": "Order", "where": "row.total < 50"},
+                          {"actors": {"actor": "bob"}, "type": "Customer", "where": "row.id > 1"}]}))
+        made = FolderCase.cli(self, "identity", "add-token", "ids.yaml", "--actor", "bob", "--json")
+        server = self.serve(self.path, "--identities", "ids.yaml", "--policy", "policy.yaml")
+        with braid.open(server.url, token=json.loads(made)["token"]) as bob:
+            customer = bob.load(self.file("more.csv", "id,name\n4,Dan\n"), "Customer")
+            order = bob.load(self.file("later.csv", "id,customer_id,total\n15,1,5\n"), "Order")
+            self.assertEqual((customer.edges_inserted, order.edges_inserted), (0, 0))
+            self.assertEqual(self.rows(EDGES, bob), [(12, 2), (13, 2)])
+        server.stop()
+        self.graph = braid.connect(self.path)
+        self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2), (14, 4), (15, 1)])
+
+
+class TypedRowRules(RowRules):
+    flags = ()
 
 
 class TypedKeys(Keys):
