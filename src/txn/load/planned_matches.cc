@@ -20,6 +20,7 @@
 #include "base/util/quoting.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/written_time.h"
+#include "storage/table/label_scan.h"
 #include "txn/load/planned_rows.h"
 #include "txn/load/refresh_load.h"
 #include "txn/load/widened_columns.h"
@@ -80,7 +81,7 @@ class RowMatcher {
     }
     if (load_.mode != table::WriteMode::append) {
       for (const schema::RecordType* const table : scanned_) {
-        BRAID_TRY(image_.scan(table->id, [&](const table::StoredRow& stored) {
+        BRAID_TRY(scan_whole_rows(image_, scan_of(*table), [&](const table::StoredRow& stored) {
           return add_stored(*table, stored.row);
         }));
       }
@@ -152,6 +153,17 @@ class RowMatcher {
       if (!is_edge && !name.first && row.has_label(type.label)) return &type;
     }
     return nullptr;
+  }
+
+  /// It has all rows of the table that add_stored() takes.
+  table::LabelScan scan_of(const schema::RecordType& table) const {
+    table::LabelScan scan{.table = table.id, .may_go_on = [this] { return load_.limits.go_on(); }};
+    const bool is_edge = image_.schema().edge_type(table.id) != nullptr;
+    for (const auto& [name, type] : types_) {
+      if (table.is_schemaless && name.first == is_edge && !type.columns.empty())
+        scan.labels.push_back(type.label);
+    }
+    return scan;
   }
 
   Type* add_unplanned_type(const table::RowWrite& row) {
@@ -289,7 +301,7 @@ class RowMatcher {
     for (const schema::RecordType* const scanned : scanned_) {
       const schema::RecordType* const table = table::type_of(target.schema(), scanned->id);
       if (table == nullptr) continue;
-      BRAID_TRY(target.scan(table->id, [&](const table::StoredRow& stored) {
+      BRAID_TRY(scan_whole_rows(target, scan_of(*table), [&](const table::StoredRow& stored) {
         return add_stored(*table, stored.row, true);
       }));
     }

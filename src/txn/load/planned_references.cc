@@ -12,6 +12,7 @@
 #include "formats/input/tabular/mapping/cells.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/conflict_terms.h"
+#include "storage/table/label_scan.h"
 #include "storage/table/plan_binder.h"
 #include "txn/load/planned_foreign_key.h"
 #include "txn/load/planned_rows.h"
@@ -55,15 +56,16 @@ class ReferenceEdges {
     if (has_generated_ids_) BRAID_TRY(rows_.rewrite(SIZE_MAX, state_node_ids));
     if (updated_rows_ > kLookupsMax && !image_.is_restricted()) BRAID_TRY(sum_stored_edges());
     BRAID_TRY(for_each_node(&ReferenceEdges::settle_loaded));
-    std::set<const schema::NodeType*> scanned;
+    std::map<const schema::NodeType*, std::vector<std::string>> scanned;
     for (const PlannedReference& each : references_) {
       if (!concerns_stored(each)) continue;
-      scanned.insert(each.owner->type);
+      scanned[each.owner->type].push_back(each.owner->label);
       rely_on(*each.owner, reads);
     }
-    for (const schema::NodeType* const type : scanned) {
-      BRAID_TRY(image_.scan(
-          type->id, [&](const table::StoredRow& node) { return settle_stored(*type, node.row); }));
+    for (const auto& [type, labels] : scanned) {
+      BRAID_TRY(scan(*type, labels, [this, own = type](const table::StoredRow& node) {
+        return settle_stored(*own, node.row);
+      }));
     }
     for (const PlannedReference& each : references_) {
       if (each.dangling_rows == 0) continue;
@@ -296,13 +298,21 @@ class ReferenceEdges {
     return key;
   }
 
+  Status scan(const schema::RecordType& type, const std::vector<std::string>& labels,
+              const std::function<Status(const table::StoredRow&)>& visit) const {
+    table::LabelScan wanted{.table = type.id, .may_go_on = [this] { return load_.limits.go_on(); }};
+    if (type.is_schemaless) wanted.labels = labels;
+    return table::scan_whole_rows(image_, wanted, visit);
+  }
+
   /// Adds up the hashes of each node's targets, which shows the nodes that need nothing.
   Status sum_stored_edges() {
-    std::set<const schema::EdgeType*> tables;
+    std::map<const schema::EdgeType*, std::vector<std::string>> tables;
     for (const PlannedReference& each : references_) {
-      if (rows_.types().contains(each.owner->type)) tables.insert(each.table);
+      if (rows_.types().contains(each.owner->type)) tables[each.table].push_back(each.name);
     }
-    for (const schema::EdgeType* const table : tables) {
+    for (const auto& entry : tables) {
+      const schema::EdgeType* const table = entry.first;
       const auto add = [&](const table::StoredRow& stored) -> Status {
         const table::RowImage& edge = stored.row;
         for (const PlannedReference& each : references_) {
@@ -314,7 +324,7 @@ class ReferenceEdges {
         }
         return load_.limits.poll(++scanned_rows_);
       };
-      BRAID_TRY(image_.scan(table->id, add));
+      BRAID_TRY(scan(*table, entry.second, add));
     }
     has_sums_ = true;
     return Unit{};

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/warnings.h"
+#include "storage/index/secondary.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/marks.h"
 #include "storage/table/row_hash.h"
@@ -23,7 +24,8 @@ RefreshLoad::RefreshLoad(const history::Store& store, const table::Image& target
       state_(state),
       settings_(std::move(settings)),
       salt_(table::content_hash_salt(store.graph)),
-      memory_(store) {}
+      memory_(store),
+      indexes_(store.fragments.indexes()) {}
 
 std::uint64_t RefreshLoad::hash_of(std::string_view text) const {
   return table::row_mark_hash(salt_, text);
@@ -93,6 +95,31 @@ Status RefreshLoad::report_shared_rows(PlannedRows& load,
          load.rows.files()[file]}));
   }
   return Unit{};
+}
+
+Status RefreshLoad::report_kept_rows(PlannedRows& load, std::uint64_t count) const {
+  if (count == 0 || settings_.is_previous || settings_.follows_previous) return Unit{};
+  return load.warn({"unknown_source",
+                    fmt::format("{} loaded rows are not in the input, but stay, because Braid "
+                                "does not know their file; <previous> names its earlier copy"_refs,
+                                count)});
+}
+
+Result<std::optional<std::vector<std::string>>> RefreshLoad::labels_to_scan(
+    const table::Image& image, const schema::RecordType& type, std::uint64_t lookups,
+    const std::function<bool(const RowKind&)>& is_wanted) const {
+  constexpr std::uint64_t kCheapLookups = 4096;
+  constexpr std::size_t kNamesMax = 4096;
+  if (!type.is_schemaless || is_wanted({type.id})) return std::nullopt;
+  std::uint64_t rows = 0;
+  BRAID_ASSIGN(const auto fragments, image.fragments(type.id));
+  for (const table::PinnedFragment& pinned : fragments) rows += pinned.pin->summary.rows;
+  if (lookups > kCheapLookups + (rows / 2)) return std::nullopt;
+  BRAID_ASSIGN(auto names, index::names_in_use(image, {type.id}, indexes_, kNamesMax));
+  if (names.size() == kNamesMax) return std::nullopt;
+  names.emplace_back();
+  std::erase_if(names, [&](const auto& name) { return !is_wanted({type.id, hash_of(name)}); });
+  return std::optional(std::move(names));
 }
 
 Status RefreshLoad::judge(PlannedRows& load, std::vector<std::string> doubts,

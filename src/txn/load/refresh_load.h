@@ -99,6 +99,13 @@ class RefreshLoad {
   /// cannot tell a copy from a coincidence.
   Status report_shared_rows(PlannedRows& load,
                             const std::map<std::size_t, std::uint64_t>& counts) const;
+  /// Warns of so many rows that stay because their input is not known.
+  Status report_kept_rows(PlannedRows& load, std::uint64_t count) const;
+  /// The wanted labels or edge types that the table has, for a table::LabelScan. Nothing if a scan
+  /// of all rows is needed, or is quicker than that and `lookups` of single rows.
+  Result<std::optional<std::vector<std::string>>> labels_to_scan(
+      const table::Image& image, const schema::RecordType& type, std::uint64_t lookups,
+      const std::function<bool(const RowKind&)>& is_wanted) const;
   /// Gives the cells that a source has not changed the values that others have set since. It fails
   /// with `key_conflict` if two sources have changed a cell in different ways.
   Status keep_changes_of_others(PlannedRows& load, const table::Image& image);
@@ -127,6 +134,7 @@ class RefreshLoad {
   RowIds borrowed_;
   std::vector<Warning> doubts_;
   base::Digest request_{};
+  index::IndexStore& indexes_;
 };
 
 }  // namespace braid::write

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // One pass over the loaded rows notes their inputs and their content. One pass over the stored rows
-// of the same types then settles the suppliers of each. Rows that are unchanged leave the load, so
-// that its later steps cost what has changed.
+// of the same types or labels then settles the suppliers of each. Rows that are unchanged leave the
+// load, so that its later steps cost what has changed.
+#include "txn/load/refresh_survey.h"
+
 #include <algorithm>
 #include <deque>
 #include <utility>
@@ -9,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "storage/schema/schemaless.h"
+#include "storage/table/label_scan.h"
 #include "txn/load/input_doubts.h"
 #include "txn/load/loaded_inputs.h"
 #include "txn/load/refresh_load.h"
@@ -35,8 +38,16 @@ class RefreshLoad::Survey {
     BRAID_TRY(choose_released_kinds());
     for (const TableId table : tables_) {
       const schema::RecordType& type = *table::type_of(image_.schema(), table);
+      const auto is_wanted = [this](const RowKind& kind) { return is_released({kind}); };
+      BRAID_ASSIGN(auto labels, refresh_.labels_to_scan(image_, type, entries_.size(), is_wanted));
+      if (labels) labels_.emplace(table, *std::move(labels));
       BRAID_TRY(learn_columns(type));
       BRAID_TRY(scan(type, &Survey::settle_stored));
+    }
+    const auto is_open = [](const Entry& entry) { return !entry.is_stored && !entry.is_leaving; };
+    for (const bool of_edges : {false, true}) {
+      if (!labels_.empty() && std::ranges::any_of(entries_, is_open))
+        BRAID_TRY(for_each_row(of_edges, &Survey::settle_unscanned));
     }
     for (const Entry& entry : entries_) {
       if (!entry.is_stored && entry.kinds != nullptr)
@@ -49,45 +60,15 @@ class RefreshLoad::Survey {
     BRAID_TRY(rewrite_rows());
     if (!refresh_.settings_.is_previous) BRAID_TRY(check_doubts());
     BRAID_TRY(has_endpoints);
-    BRAID_TRY(report_kept_rows());
+    BRAID_TRY(refresh_.report_kept_rows(load_, kept_rows()));
     BRAID_TRY(refresh_.report_shared_rows(load_, shared_rows_));
     for (auto& [id, input] : named_) store_supplier(id, input);
     return Unit{};
   }
 
  private:
-  /// A row that is loaded, or that leaves.
-  struct Entry {
-    /// table::row_mark_hash().
-    std::uint64_t row = 0;
-    std::uint64_t content = 0;
-    std::size_t ordinal = 0;
-    const SupplierIds* inputs = nullptr;
-    /// Null if it is only the endpoint of an input that creates nodes.
-    const std::vector<RowKind>* kinds = nullptr;
-    /// Its suppliers before the load, if it has values of others.
-    const SupplierIds* earlier = nullptr;
-    std::uint32_t file = 0;
-    bool is_stored = false;
-    bool is_repeated = false;
-    bool is_leaving = false;
-  };
-  struct Named {
-    Supplier now = {};
-    /// Its rows of these kinds are exactly the loaded ones.
-    std::set<RowKind> released = {};
-    std::uint64_t stored_rows = 0;
-    bool creates_nodes = false;
-    /// Some stored rows may be its own or those of an input that is not named.
-    bool is_unsure = false;
-  };
-  /// What follows from the type and the labels of a row, which its neighbours mostly share.
-  struct Labelled {
-    const schema::RecordType* type = nullptr;
-    Value labels;
-    const std::vector<RowKind>* kinds = nullptr;
-    SupplierIds default_ids;
-  };
+  using Entry = SurveyedRow;
+  using Named = SurveyedInput;
   using RowStep = Status (Survey::*)(table::RowWrite&, std::size_t file);
   using StoredStep = Status (Survey::*)(const schema::RecordType&, const table::RowImage&);
 
@@ -100,19 +81,43 @@ class RefreshLoad::Survey {
     return load_.rows.for_each(of_edges, each);
   }
 
-  Status scan(const schema::RecordType& type, StoredStep step) {
-    std::size_t count = 0;
+  Status scan(const schema::RecordType& type, StoredStep step, bool has_all_labels = false) {
+    table::LabelScan wanted{.table = type.id, .may_go_on = [this] { return load_.limits.go_on(); }};
     last_ = {};
-    return image_.scan(type.id, [&](const table::StoredRow& stored) -> Status {
+    if (labels_.contains(type.id) && !has_all_labels) {
+      wanted.labels = labels_.at(type.id);
+      if (wanted.labels.empty()) return Unit{};
+    }
+    std::size_t count = 0;
+    return table::scan_whole_rows(image_, wanted, [&](const table::StoredRow& stored) -> Status {
       BRAID_TRY(load_.limits.poll(++count));
-      const table::RowImage& row = stored.row;
-      if (!is_like_last(type,
-                        type.is_schemaless ? &row.values[schema::kLabelsProperty] : nullptr)) {
-        last_.kinds = &*kind_lists_.insert(kinds_of(refresh_.salt_, type, row)).first;
-        last_.default_ids = suppliers_.default_of(*last_.kinds);
-      }
-      return (this->*step)(type, row);
+      return visit_stored(type, stored.row, step);
     });
+  }
+
+  Status visit_stored(const schema::RecordType& type, const table::RowImage& row, StoredStep step) {
+    if (!is_like_last(type, type.is_schemaless ? &row.values[schema::kLabelsProperty] : nullptr)) {
+      last_.kinds = &*kind_lists_.insert(kinds_of(refresh_.salt_, type, row)).first;
+      last_.default_ids = suppliers_.default_of(*last_.kinds);
+      last_.is_released = is_released(*last_.kinds);
+    }
+    return (this->*step)(type, row);
+  }
+
+  /// A loaded row, or an endpoint that it creates, may be stored under other labels.
+  Status settle_unscanned(table::RowWrite& row, std::size_t /*file*/) {
+    const auto settle = [this](const schema::RecordType& type, const std::string& id) -> Status {
+      BRAID_ASSIGN(const Entry* const entry,
+                   labels_.contains(type.id) ? find(type.id, id) : nullptr);
+      if (entry == nullptr || entry->is_stored || entry->is_leaving) return Unit{};
+      BRAID_ASSIGN(const auto stored, image_.row(type.id, id));
+      return stored ? visit_stored(type, stored->row, &Survey::settle_stored) : Unit{};
+    };
+    if (row.is_edge) {
+      BRAID_TRY(settle(image_.schema().node_types().front(), row.src));
+      BRAID_TRY(settle(image_.schema().node_types().front(), row.dst));
+    }
+    return settle(*row.type, final_id_of(row));
   }
 
   /// If not, the caller completes `last_`.
@@ -251,7 +256,9 @@ class RefreshLoad::Survey {
           learning_.emplace(id, std::pair(kind, &columns));
       }
     }
-    return learning_.empty() ? Unit{} : scan(type, &Survey::learn_from);
+    const auto has_any_label = [](const auto& each) { return each.second.first.label == 0; };
+    if (learning_.empty()) return Unit{};
+    return scan(type, &Survey::learn_from, std::ranges::any_of(learning_, has_any_label));
   }
 
   Status learn_from(const schema::RecordType& type, const table::RowImage& row) {
@@ -291,6 +298,7 @@ class RefreshLoad::Survey {
   Status settle_stored(const schema::RecordType& type, const table::RowImage& row) {
     const std::vector<RowKind>& kinds = *last_.kinds;
     BRAID_ASSIGN(Entry* const entry, find(type.id, row.id));
+    if (entry == nullptr && !last_.is_released) return Unit{};
     const std::uint64_t hash = entry != nullptr ? entry->row : refresh_.hash_of(row.id);
     const SupplierIds* const claimed = find_claim(refresh_.state_.claims, type.id, hash);
     const SupplierIds& before = claimed != nullptr ? *claimed : last_.default_ids;
@@ -313,7 +321,7 @@ class RefreshLoad::Survey {
       return settle_loaded(*entry, type, row, is_unsure ? *entry->inputs : before,
                            std::move(after));
     }
-    if (!after.empty() && after.front() == kUnknownSupplier && is_released(kinds)) ++unknown_rows_;
+    if (!after.empty() && after.front() == kUnknownSupplier) ++unknown_rows_;
     if (after == before) return Unit{};
     if (after.empty()) {
       const auto creates = [&](std::uint64_t id) { return named_.at(id).creates_nodes; };
@@ -494,19 +502,13 @@ class RefreshLoad::Survey {
     return refresh_.add_own_rows(load_, std::move(remainders_));
   }
 
-  Status report_kept_rows() {
+  std::uint64_t kept_rows() const {
     std::uint64_t count = unknown_rows_;
     for (const auto& [id, input] : named_) {
       const std::uint64_t earlier = suppliers_.by_id.at(id).rows;
       if (input.is_unsure && earlier > input.stored_rows) count += earlier - input.stored_rows;
     }
-    if (count == 0 || refresh_.settings_.is_previous || refresh_.settings_.follows_previous)
-      return Unit{};
-    return load_.warn(
-        {"unknown_source",
-         fmt::format("{} loaded rows are not in the input, but stay, because Braid "
-                     "does not know their file; <previous> names its earlier copy"_refs,
-                     count)});
+    return count;
   }
 
   Status compare_changed(table::RowWrite& row, std::size_t file) {
@@ -564,8 +566,10 @@ class RefreshLoad::Survey {
   std::vector<bool> is_unchanged_;
   InputDoubts doubts_{load_, refresh_.salt_};
   SharedRows combined_;
-  Labelled last_;
+  SurveyedLabels last_;
   std::set<TableId> tables_;
+  /// The labels with released rows, of each table whose other rows are not scanned.
+  std::map<TableId, std::vector<std::string>> labels_;
   /// The hashes of the plan's edge types for foreign keys.
   std::set<std::uint64_t> references_;
   /// By supplier.

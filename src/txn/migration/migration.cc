@@ -11,6 +11,7 @@
 #include "base/value/value_text.h"
 #include "storage/schema/default_value.h"
 #include "storage/table/effects.h"
+#include "storage/table/label_scan.h"
 #include "storage/table/row_cursor.h"
 #include "txn/merge/merged_rows.h"
 #include "txn/migration/conversion.h"
@@ -111,6 +112,24 @@ bool has_default_member(const schema::RecordType& type, std::uint32_t constraint
   });
 }
 
+/// The labels or edge types of a schemaless table that get a constraint or a new unique index.
+std::vector<std::string> constrained_labels(const schema::RecordType& before,
+                                            const TableStep& step) {
+  const schema::RecordType& after = *step.type.record;
+  std::set<std::string> labels;
+  const auto kept = static_cast<std::ptrdiff_t>(before.named.difference_to(after.named).kept);
+  for (auto added = std::next(after.named.begin(), kept); added != after.named.end(); ++added) {
+    if ((*added)->constrains_values())
+      labels.insert((*added)->labels.begin(), (*added)->labels.end());
+  }
+  for (const std::uint32_t i : step.new_indexes) {
+    for (const schema::Member& member : after.uniques[i]) {
+      if (member.kind == schema::Member::Kind::label) labels.insert(member.name);
+    }
+  }
+  return {labels.begin(), labels.end()};
+}
+
 Result<table::StoredRow> take_row(const table::Image& image, TableId table,
                                   table::RowCursor& cursor) {
   if (!cursor.valid()) return Error(ErrorCode::corrupt, "a row that was checked is missing");
@@ -142,20 +161,18 @@ Result<ViolationList> Migration::check(SchemaPlan& plan, std::size_t listed_max)
   return checks.finish();
 }
 
-Status Migration::scan(TableId table, const RowCheck& visit) {
+Status Migration::scan(TableId table, std::vector<std::string> labels, const RowCheck& visit) {
   tables_read_.insert(table);
-  BRAID_ASSIGN(const table::TableParts parts, table::TableParts::of(stored_, table));
-  table::RowCursor cursor(stored_, parts);
-  BRAID_TRY(cursor.seek(""));
   Range range;
-  for (std::string id; cursor.valid();) {
+  const table::LabelScan wanted{table, std::move(labels), {}, [this] { return store_.poll(); }};
+  BRAID_TRY(table::scan_labels(stored_, wanted, [&](table::ScannedRow& row) -> Status {
     BRAID_TRY(store_.step_row());
-    id = cursor.id();
-    BRAID_ASSIGN(table::StoredRow stored, take_row(stored_, table, cursor));
+    BRAID_ASSIGN(table::StoredRow stored, row.take());
     BRAID_ASSIGN(const std::optional<TableId> target, visit(std::move(stored)));
-    if (target != range.table) BRAID_TRY(end_range(range));
-    if (target && range.rows++ == 0) range = {*target, id, 1};
-  }
+    if (target != range.table || !row.is_adjacent()) BRAID_TRY(end_range(range));
+    if (target && range.rows++ == 0) range = {*target, std::string(row.id()), 1};
+    return Unit{};
+  }));
   return end_range(range);
 }
 
@@ -177,7 +194,7 @@ Status Migration::check_conversion(MigrationChecks& checks, SchemaPlan& plan) {
   Conversion conversion(store_, schema_, plan);
   for (const schema::TypeRef before : schema::types_of(stored_.schema())) {
     BRAID_TRY(
-        scan(before->id, [&](const table::StoredRow& stored) -> Result<std::optional<TableId>> {
+        scan(before->id, {}, [&](const table::StoredRow& stored) -> Result<std::optional<TableId>> {
           const table::RowImage& row = stored.row;
           hash_.drop(*before.record, before.is_edge, row, nullptr);
           BRAID_ASSIGN(Conversion::Typed typed,
@@ -207,7 +224,11 @@ Status Migration::check_tables(MigrationChecks& checks, SchemaPlan& plan) {
     if (!step.needs_scan() && !checks.is_counted(id)) continue;
     const RowWidening widening(*before.record, after ? *after.record : *before.record);
     if (!widening.columns().empty()) step.tightens_values = true;
-    BRAID_TRY(scan(id, [&](table::StoredRow stored) -> Result<std::optional<TableId>> {
+    const bool concerns_all =
+        !before->is_schemaless || !after || step.drops_values || vectors_.concerns(id);
+    const auto labels =
+        concerns_all ? std::vector<std::string>() : constrained_labels(*before.record, step);
+    BRAID_TRY(scan(id, labels, [&](table::StoredRow stored) -> Result<std::optional<TableId>> {
       table::RowImage& row = stored.row;
       if (step.drops_values) {
         hash_.drop(*before.record, before.is_edge, row, after.record);

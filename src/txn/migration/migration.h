@@ -68,7 +68,8 @@ class Migration final : public StreamedRows {
   /// Returns the table to which the row must be written, if any.
   using RowCheck = std::function<Result<std::optional<TableId>>(table::StoredRow)>;
 
-  Status scan(TableId table, const RowCheck& visit);
+  /// `labels` are those of a table::LabelScan.
+  Status scan(TableId table, std::vector<std::string> labels, const RowCheck& visit);
   Status end_range(Range& range);
   Status check_conversion(MigrationChecks& checks, SchemaPlan& plan);
   Status check_tables(MigrationChecks& checks, SchemaPlan& plan);
