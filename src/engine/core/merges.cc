@@ -27,7 +27,7 @@ void index_new_schema(GraphCore& core, std::string_view branch) {
   if (!present) return;
   const auto found = history::find_branch(**present, branch);
   if (!found || !(*found)->head || (*found)->head->position != (*found)->catalog) return;
-  core.fragments().indexes().backfill({history::image_of(core.store(), *present, **found)});
+  core.fragments().indexes().add_missing(history::image_of(core.store(), *present, **found));
 }
 
 /// Calls `work(writer, lock)`. No other merge or schema change commits while the lock is held.

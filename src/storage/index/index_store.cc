@@ -5,6 +5,7 @@
 
 #include "base/env/read_together.h"
 #include "storage/index/shape_file.h"
+#include "storage/schema/evolution.h"
 
 namespace braid::index {
 namespace {
@@ -138,13 +139,14 @@ Status IndexStore::create(const FragmentIndex& target) {
 }
 
 Status IndexStore::backfill_table(const table::Image& image, const schema::RecordType& type,
-                                  std::set<SlotName>& done) {
+                                  bool checks, std::set<SlotName>& done) {
   for (const table::IndexDefinition& definition : table::indexes_of(type)) {
     if (!definition.has_files()) continue;
     BRAID_ASSIGN(const auto fragments, image.fragments(type.id));
     for (const table::PinnedFragment& pinned : fragments) {
       if (!done.emplace(pinned.pin->object, definition.id).second) continue;
       if (!is_writable()) return Unit{};  // the graph is being closed
+      if (!checks && map(*pinned.pin, definition.id, false)) continue;
       BRAID_ASSIGN(const auto rows, image.open(pinned));
       BRAID_TRY(repair({*pinned.pin, *rows, type, definition}));
       if (has_shape_file(*pinned.pin, type))
@@ -157,11 +159,15 @@ Status IndexStore::backfill_table(const table::Image& image, const schema::Recor
 void IndexStore::backfill(const std::vector<table::Image>& images) {
   std::set<SlotName> done;  // branches share fragments
   for (const table::Image& image : images) {
-    for (const auto& type : image.schema().node_types())
-      static_cast<void>(backfill_table(image, type, done).ok());
-    for (const auto& type : image.schema().edge_types())
-      static_cast<void>(backfill_table(image, type, done).ok());
+    for (const schema::TypeRef type : schema::types_of(image.schema()))
+      static_cast<void>(backfill_table(image, *type.record, true, done).ok());
   }
+}
+
+void IndexStore::add_missing(const table::Image& image) {
+  std::set<SlotName> done;
+  for (const schema::TypeRef type : schema::types_of(image.schema()))
+    static_cast<void>(backfill_table(image, *type.record, false, done).ok());
 }
 
 namespace {

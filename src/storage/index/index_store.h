@@ -83,6 +83,8 @@ class IndexStore {
   Status create(const FragmentIndex& target);
   /// Repairs the files of all fragments of the snapshots. A failure is left for a later call.
   void backfill(const std::vector<table::Image>& images) BRAID_EXCLUDES(mutex_, build_mutex_);
+  /// The same for missing files alone. It does not read the others.
+  void add_missing(const table::Image& image) BRAID_EXCLUDES(mutex_, build_mutex_);
   /// `corrupt` {file, remedy} if an index file of the fragment is damaged, or if one that `type`
   /// defines differs from the rows. Requires: a directory.
   Status verify(const table::Pin& pin, const table::Fragment& rows,
@@ -107,7 +109,7 @@ class IndexStore {
   Slot slot_of(const table::Pin& pin, std::uint64_t index) BRAID_EXCLUDES(mutex_);
   IndexFile keep(const table::Pin& pin, std::uint64_t index, Slot slot) BRAID_EXCLUDES(mutex_);
   bool is_writable() BRAID_EXCLUDES(build_mutex_);
-  Status backfill_table(const table::Image& image, const schema::RecordType& type,
+  Status backfill_table(const table::Image& image, const schema::RecordType& type, bool checks,
                         std::set<SlotName>& done);
 
   const std::unique_ptr<IndexDirectory> directory_ = nullptr;
