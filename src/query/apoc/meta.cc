@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "query/apoc/censuses.h"
 #include "query/apoc/declarations.h"
 #include "query/apoc/survey.h"
 #include "query/datum/functions/apoc_values.h"
@@ -13,8 +14,52 @@
 namespace braid::apoc {
 namespace {
 
-Datum commonest_type(const Population::Types& types) {
-  const auto most = std::ranges::max_element(types, {}, &Population::Types::value_type::second);
+Type cypher_type(index::ValueKind kind) {
+  using enum index::ValueKind;
+  switch (kind) {
+    case kNull: return Type::null;
+    case kBool: return Type::boolean;
+    case kInteger:
+    case kNegativeInteger:
+    case kWideInteger:
+    case kWideNegativeInteger: return Type::integer;
+    case kUnsigned: return Type::natural;
+    case kFloat: return Type::real;
+    case kString: return Type::string;
+    case kBlob: return Type::bytes;
+    case kDate:
+    case kFarDate: return Type::date;
+    case kDateTime:
+    case kZonedDateTime:
+    case kFineZonedDateTime: return Type::date_time;
+    case kLocalDateTime:
+    case kFineLocalDateTime: return Type::local_date_time;
+    case kLocalTime: return Type::local_time;
+    case kTime: return Type::time;
+    case kDuration: return Type::duration;
+    case kPoint: return Type::point;
+    case kList: return Type::list;
+    case kObject: break;
+  }
+  return Type::map;
+}
+
+/// How many values have each type. The second type is the one that all elements of a list have.
+using TypeCounts = std::map<std::pair<Type, Type>, std::int64_t>;
+
+TypeCounts type_counts(const Population::Shapes& shapes) {
+  TypeCounts out;
+  for (const auto& [shape, count] : shapes) {
+    std::set<Type> elements;
+    for (const index::ValueKind kind : shape.element_kinds()) elements.insert(cypher_type(kind));
+    out[{cypher_type(shape.kind), elements.size() == 1 ? *elements.begin() : Type::null}] += count;
+  }
+  return out;
+}
+
+Datum commonest_type(const Population::Shapes& shapes) {
+  const TypeCounts types = type_counts(shapes);
+  const auto most = std::ranges::max_element(types, {}, &TypeCounts::value_type::second);
   return Datum::view(functions::apoc_type_name(most->first.first));
 }
 
@@ -56,19 +101,24 @@ auto ranked_entries(const Map& map, const Rank& rank) {
 /// Clients expect labels and types in the order of their creation. A typed graph derives ids from
 /// keys, so its names stay sorted.
 Status meta_data(Routine& call) {
-  BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true));
+  BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0]));
   const Declarations declarations = all_declarations(call.graph.context().declarations());
-  const auto age = [&call](const Population& group) {
-    return call.graph.schema().is_schemaless() ? std::string_view(group.first_id)
-                                               : std::string_view();
+  // Generated ids ascend with the time of creation.
+  std::array<index::RowCensus::Pointer, 2> censuses;
+  if (const schema::Schema& schema = call.graph.schema(); schema.is_schemaless()) {
+    BRAID_ASSIGN(censuses[0], count_rows(call, schema.node_types()[0].id));
+    BRAID_ASSIGN(censuses[1], count_rows(call, schema.edge_types()[0].id));
+  }
+  const auto age = [&](bool is_edge, const std::string& name) {
+    const index::RowCensus* const census = censuses[is_edge ? 1 : 0].get();
+    return census != nullptr ? std::string_view(census->first_ids.at(name)) : std::string_view();
   };
-  const auto group_age = [&](const auto& entry) { return age(entry.second); };
   const auto incidences = ranked_entries(survey.incidences, [&](const auto& entry) {
-    return std::pair(age(survey.labels.at(entry.first.first)),
-                     age(survey.edge_types.at(entry.first.second)));
+    return std::pair(age(false, entry.first.first), age(true, entry.first.second));
   });
   const Datum no = Datum::boolean(false);
   for (const bool is_edge : {false, true}) {
+    const auto group_age = [&](const auto& entry) { return age(is_edge, entry.first); };
     for (const auto* entry : ranked_entries(is_edge ? survey.edge_types : survey.labels, group_age))
       BRAID_TRY(emit_property_data(call, declarations, is_edge, entry->first, entry->second));
     for (const auto* entry : incidences) {
@@ -109,7 +159,7 @@ Datum property_schema(const Declarations& declarations, bool is_edge, const std:
 }
 
 Status meta_schema(Routine& call) {
-  BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true));
+  BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0]));
   const Declarations declarations = all_declarations(call.graph.context().declarations());
   Datum::Map out;
   std::map<std::string, Datum> edge_properties;
@@ -160,7 +210,7 @@ Datum label_entry(const Declarations& declarations, const std::string& label, st
 
 template <bool HasConfig>
 Status meta_graph(Routine& call) {
-  BRAID_ASSIGN(const Survey survey, Survey::take(call, HasConfig ? call[0] : Datum(), false));
+  BRAID_ASSIGN(const Survey survey, Survey::take(call, HasConfig ? call[0] : Datum()));
   const Declarations declarations = all_declarations(call.graph.context().declarations());
   Datum::List nodes;
   for (const auto& [label, group] : survey.labels)
@@ -183,7 +233,7 @@ Status meta_graph(Routine& call) {
 }
 
 Status meta_stats(Routine& call) {
-  BRAID_ASSIGN(const Survey survey, Survey::take(call, {}, true));
+  BRAID_ASSIGN(const Survey survey, Survey::take(call, {}));
   std::set<std::string_view> keys;
   const auto total = [&keys](const auto& groups) {
     std::int64_t count = 0;
@@ -265,7 +315,7 @@ Status emit_property_types(Routine& call, const Datum::List& head, const Populat
   for (const auto& [name, types] : group.properties) {
     std::set<std::string> names;
     std::int64_t total = 0;
-    for (const auto& [type, count] : types) {
+    for (const auto& [type, count] : type_counts(types)) {
       names.insert(stored_type_name(type.first, type.second));
       total += count;
     }
@@ -280,7 +330,8 @@ Datum quoted_labels(const Names& labels) {
 
 template <bool HasConfig>
 Status node_type_properties(Routine& call) {
-  BRAID_ASSIGN(const Survey survey, Survey::take(call, HasConfig ? call[0] : Datum(), true));
+  BRAID_ASSIGN(const Survey survey,
+               Survey::take(call, HasConfig ? call[0] : Datum(), Survey::Scope::kNodes));
   const Declarations declarations = all_declarations(call.graph.context().declarations());
   for (const auto& [labels, group] : survey.label_sets) {
     const DeclaredRows declared{declarations, false, labels};
@@ -291,14 +342,14 @@ Status node_type_properties(Routine& call) {
 }
 
 Status edge_type_properties(Routine& call) {
-  BRAID_ASSIGN(const Survey survey, Survey::take(call, {}, true));
+  BRAID_ASSIGN(const Survey survey, Survey::take(call, {}, Survey::Scope::kEdgeTypes));
   for (const auto& [type, group] : survey.edge_types)
     BRAID_TRY(emit_property_types(call, {quoted_labels({type})}, group, nullptr));
   return Unit{};
 }
 
 Status connection_properties(Routine& call) {
-  BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true, /*filters_targets=*/false));
+  BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], Survey::Scope::kConnections));
   const Declarations declarations = all_declarations(call.graph.context().declarations());
   for (const auto& [key, group] : survey.connections) {
     const auto& [type, sources, targets] = key;

@@ -2,81 +2,41 @@
 // db.labels(), db.relationshipTypes() and db.propertyKeys() in a schemaless graph.
 #include <set>
 
+#include "query/apoc/censuses.h"
 #include "query/apoc/procedures.h"
-#include "query/apoc/shape_reader.h"
 #include "storage/index/secondary.h"
 
 namespace braid::apoc {
 namespace {
 
-/// The labels or the property names of one table.
-class NameLister {
- public:
-  NameLister(Routine& call, index::NameSet set, std::set<std::string>& out)
-      : call_(call), set_(set), table_(call.graph.table(set.table)), out_(out) {}
-
-  Status run() {
-    if (auto& reads = call_.graph.context().reads) reads->add_table(set_.table);
-    const auto& tables = call_.graph.changes().tables;
-    const auto changed = tables.find(runtime::table_position(table_.first()));
-    if (changed == tables.end()) {
-      BRAID_ASSIGN(const bool is_complete, read_index());
-      if (is_complete) return Unit{};
-    } else {
-      for (const Element row : changed->second.created) BRAID_TRY(read_row(row));
-    }
-    BRAID_ASSIGN(const ShapeReader shapes, ShapeReader::open(call_, table_, true));
-    std::vector<bool> is_read(shapes.count());
-    const table::NumberedRows& rows = *table_.shared_rows();
-    for (table::RowNumber row = 0; row < rows.end(); ++row) {
-      if (!rows.is_live(row)) continue;
-      if (const auto shape = shapes.shape_of(table_.element_of(row)); shape < shapes.count()) {
-        if (is_read[shape]) continue;
-        is_read[shape] = true;
-      }
-      BRAID_TRY(read_row(table_.element_of(row)));
-    }
-    return Unit{};
-  }
-
- private:
-  Status add(std::string_view name) {
-    constexpr std::uint64_t kNameBytes = 80;
-    if (out_.insert(std::string(name)).second)
-      BRAID_TRY(call_.memory.grow(kNameBytes + name.size()));
-    return call_.budget.step();
-  }
-
-  Status read_row(Element row) {
-    if (call_.graph.changes().is_deleted(row)) return Unit{};
-    ++call_.graph.context().counters.rows_scanned;
-    if (set_.of_properties) {
-      BRAID_ASSIGN(const Datum::Map properties, call_.graph.properties(row));
-      for (const auto& [name, value] : properties) BRAID_TRY(add(name));
-    } else {
-      BRAID_ASSIGN(const auto labels, call_.graph.labels(row));
-      for (const std::string_view label : labels) BRAID_TRY(add(label));
-    }
-    return call_.budget.step();
-  }
-
-  /// False if the shapes of all rows must be visited.
-  Result<bool> read_index() {
-    constexpr std::size_t kNamesMax = 4096;
-    const runtime::Source& source = call_.source();
-    if (source.image.may_hide(set_.table)) return false;
+/// Adds the labels or the property names of one table.
+Status add_names_in_use(Routine& call, index::NameSet set, std::set<std::string>& out) {
+  constexpr std::size_t kIndexedNamesMax = 4096;
+  constexpr std::uint64_t kNameBytes = 80;
+  const auto add = [&](const std::string& name) -> Status {
+    if (out.insert(name).second) BRAID_TRY(call.memory.grow(kNameBytes + name.size()));
+    return call.budget.step();
+  };
+  if (auto& reads = call.graph.context().reads) reads->add_table(set.table);
+  const runtime::Source& source = call.source();
+  const std::size_t position = runtime::table_position(call.graph.table(set.table).first());
+  // The index needs no numbered rows, but it has hidden rows, and lacks those of the statement.
+  if (call.graph.changes().of_table(position) == nullptr && !source.image.may_hide(set.table)) {
     BRAID_ASSIGN(const Names names,
-                 index::names_in_use(source.image, set_, source.indexes, kNamesMax));
-    if (names.size() == kNamesMax) return false;
+                 index::names_in_use(source.image, set, source.indexes, kIndexedNamesMax));
     for (const std::string& name : names) BRAID_TRY(add(name));
-    return true;
+    if (names.size() < kIndexedNamesMax) return Unit{};
   }
-
-  Routine& call_;
-  const index::NameSet set_;
-  runtime::TableReader& table_;
-  std::set<std::string>& out_;
-};
+  BRAID_ASSIGN(const auto census, count_rows(call, set.table));
+  for (const auto& [labels, group] : census->groups) {
+    if (set.of_properties) {
+      for (const auto& property : group.properties) BRAID_TRY(add(property.first));
+    } else {
+      for (const std::string& label : labels) BRAID_TRY(add(label));
+    }
+  }
+  return Unit{};
+}
 
 template <bool OfNodes, bool OfEdges>
 Status list_names(Routine& call) {
@@ -84,8 +44,8 @@ Status list_names(Routine& call) {
   const schema::Schema& schema = call.graph.schema();
   if (!schema.is_schemaless()) return invalid_argument("the graph has a schema");
   std::set<std::string> names;
-  if (OfNodes) BRAID_TRY(NameLister(call, {schema.node_types()[0].id, kOfProperties}, names).run());
-  if (OfEdges) BRAID_TRY(NameLister(call, {schema.edge_types()[0].id, kOfProperties}, names).run());
+  if (OfNodes) BRAID_TRY(add_names_in_use(call, {schema.node_types()[0].id, kOfProperties}, names));
+  if (OfEdges) BRAID_TRY(add_names_in_use(call, {schema.edge_types()[0].id, kOfProperties}, names));
   for (const std::string& name : names) BRAID_TRY(call.emit({text_value(name)}));
   return Unit{};
 }

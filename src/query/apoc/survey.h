@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts the labels, edge types and properties of all rows that a statement can see.
-// Layer: apoc. Threads: one.
+// The labels, edge types and properties of the rows that a statement can see and its options
+// select. Layer: apoc. Threads: one.
 #pragma once
 
 #include <map>
@@ -8,19 +8,11 @@
 #include <tuple>
 
 #include "query/apoc/routine.h"
+#include "storage/index/census.h"
 
 namespace braid::apoc {
 
-/// A group of nodes or edges.
-struct Population {
-  /// How many values have each type. The second type is that of the elements of a list.
-  using Types = std::map<std::pair<Type, Type>, std::int64_t>;
-
-  std::int64_t count = 0;
-  /// The smallest id. Generated ids ascend with the time of creation.
-  std::string first_id;
-  std::map<std::string, Types> properties;
-};
+using index::Population;
 
 /// The edges of one type at the nodes with one label.
 struct Incidence {
@@ -36,10 +28,14 @@ struct Incidence {
 };
 
 struct Survey {
+  enum class Scope : std::uint8_t {
+    kNodes,        ///< `label_sets` and `labels`
+    kEdgeTypes,    ///< `edge_types`, without options
+    kConnections,  ///< `connections`, in which an edge counts whatever the labels of its target
+    kGraph,        ///< all members
+  };
   /// `config` may be null, or have the options that select labels and edge types.
-  /// Without `filters_targets`, an edge counts whatever the labels of its target.
-  static Result<Survey> take(Routine& call, const Datum& config, bool reads_properties,
-                             bool filters_targets = true);
+  static Result<Survey> take(Routine& call, const Datum& config, Scope scope = Scope::kGraph);
 
   std::map<Names, Population> label_sets;
   std::map<std::string, Population> labels;

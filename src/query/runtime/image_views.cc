@@ -7,6 +7,7 @@
 #include "query/runtime/views.h"
 #include "storage/index/edges_by_type.h"
 #include "storage/index/shared_topology.h"
+#include "storage/schema/evolution.h"
 #include "storage/table/written_rows.h"
 
 namespace braid::exec {
@@ -54,11 +55,16 @@ Result<base::Hash128> ImageViews::origin(const table::Image& image, const ViewCa
   const schema::Schema& schema = image.schema();
   const schema::EdgeType* const edge = schema.edge_type(key.table);
   BRAID_ASSIGN(base::Hash128 sum, table::origin_of(image, key.table));
-  if (edge == nullptr || (key.kind != ViewKind::kTopology && key.kind != ViewKind::kVisibleRows &&
-                          key.kind != ViewKind::kSelectedEdges))
+  if (edge == nullptr ||
+      (key.kind != ViewKind::kTopology && key.kind != ViewKind::kVisibleRows &&
+       key.kind != ViewKind::kSelectedEdges && key.kind != ViewKind::kEdgeCensus))
     return sum;
-  for (const TableId nodes : {schema.from_type(*edge).id, schema.to_type(*edge).id}) {
-    BRAID_ASSIGN(const base::Hash128 part, table::origin_of(image, nodes));
+  std::vector<TableId> others{schema.from_type(*edge).id, schema.to_type(*edge).id};
+  if (key.kind == ViewKind::kEdgeCensus && !schema.is_schemaless()) {
+    for (const schema::TypeRef type : schema::types_of(schema)) others.push_back(type->id);
+  }
+  for (const TableId other : others) {
+    BRAID_ASSIGN(const base::Hash128 part, table::origin_of(image, other));
     sum = {31 * sum.low + part.low, 31 * sum.high + part.high};
   }
   return sum;
@@ -169,25 +175,6 @@ Result<index::Topology::Pointer> ImageViews::topology(const table::Image& image,
   BRAID_ASSIGN(auto visible, rows(image, edge.id, may_go_on));
   if (image.may_hide(edge.id)) made = made->restricted(std::move(visible));
   return keep(edge.id, &TableViews::topology, std::move(made));
-}
-
-void ImageViews::remember(std::string name, std::shared_ptr<const void> result,
-                          std::uint64_t bytes) {
-  constexpr std::size_t kNameBytesMax = 1024;
-  constexpr std::size_t kEntriesMax = 256;
-  {
-    const env::Lock lock(mutex_);
-    if (name.size() > kNameBytesMax || derived_.size() > kEntriesMax) return;
-    derived_[{ViewKind::kResult, {}, nullptr, std::move(name)}] = result;
-  }
-  const void* const key = result.get();
-  views_.results_.put(key, std::move(result), bytes);
-}
-
-std::shared_ptr<const void> ImageViews::recall(std::string name) {
-  const env::Lock lock(mutex_);
-  const auto found = derived_.find({ViewKind::kResult, {}, nullptr, std::move(name)});
-  return found == derived_.end() ? nullptr : found->second.lock();
 }
 
 std::optional<std::uint64_t> ImageViews::known_row_count(const table::Image& image, TableId table) {

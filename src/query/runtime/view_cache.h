@@ -41,14 +41,14 @@ class ViewCache {
     kValueIndex,
     kLabelSample,
     kIntegerIds,
-    /// Of ImageViews::remember().
-    kResult,
-    kNegativeRows
+    kRowCensus,
+    kNegativeRows,
+    kEdgeCensus
   };
   struct Key {
     Kind kind = Kind::kRows;
     TableId table;
-    /// The row filter of kVisibleRows, which the view keeps alive.
+    /// The row filter of kVisibleRows, which the view keeps alive, or that of a census.
     const void* filter = nullptr;
     /// Tells the derived views of one kind apart.
     std::string name = {};

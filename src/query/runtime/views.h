@@ -89,11 +89,6 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   /// The tables for which are_many() would have called make_beside(), but could not keep the image.
   std::vector<TableId> overdue() BRAID_EXCLUDES(mutex_);
 
-  /// Keeps a result that depends on the whole image, while the process's caches have room.
-  void remember(std::string name, std::shared_ptr<const void> result, std::uint64_t bytes);
-  /// Null if it is not kept.
-  std::shared_ptr<const void> recall(std::string name) BRAID_EXCLUDES(mutex_);
-
   /// By default, a write that uses the view of an edge table has read the visibility of all nodes.
   /// After this call, the caller must record it (ReadSet::report_visibility()).
   void defer_visibility_reads() { defers_visibility_reads_ = true; }
@@ -240,8 +235,6 @@ class Views {
   /// Does the first piece of what is to be done beside.
   env::NextStep step() BRAID_EXCLUDES(work_mutex_);
 
-  /// Owns those of ImageViews::remember().
-  env::Cache<const void*, std::shared_ptr<const void>> results_{{.entries_max = kImagesMax}};
   mutable env::Mutex mutex_;
   /// The last used first.
   std::list<std::pair<ImageKey, std::shared_ptr<ImageViews>>> images_ BRAID_GUARDED_BY(mutex_);

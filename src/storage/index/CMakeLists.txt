@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(index DEPS util env value columns state schema table LIBS fmt::fmt)
+braid_layer(index DEPS util env temporal value columns state schema table LIBS fmt::fmt)

@@ -31,7 +31,7 @@ struct RowNames {
 Result<RowNames> names_of_rows(const table::Image& image, TableId table, IndexStore& store,
                                const table::MayGoOn& may_go_on) {
   BRAID_ASSIGN(const auto rows, table::FragmentRows::of(image, table, may_go_on));
-  BRAID_ASSIGN(RowShapes shapes, RowShapes::of(image, *rows, store, may_go_on));
+  BRAID_ASSIGN(RowShapes shapes, RowShapes::of({image, store, may_go_on}, *rows));
   RowNames out{std::move(shapes.of_rows)};
   env::LargeVector<std::uint32_t> of_shapes(shapes.count, UINT32_MAX);
   std::map<std::vector<std::string>, std::uint32_t> numbers;

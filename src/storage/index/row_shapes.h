@@ -1,21 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the shape of each row of a schemaless table (shape_file.h).
-// Layer: index. Threads: values.
+// Reads the shapes of rows (shape_file.h), in a schemaless table or a typed one.
+// Layer: index. Threads: values; a ShapeReader belongs to one thread.
 #pragma once
 
-#include "storage/index/index_store.h"
-#include "storage/table/row_numbers.h"
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "storage/index/value_shape.h"
+#include "storage/table/numbered_rows.h"
 
 namespace braid::index {
 
-struct RowShapes {
-  /// `rows` are of a schemaless table of `image`.
-  static Result<RowShapes> of(const table::Image& image, const table::FragmentRows& rows,
-                              IndexStore& store, const table::MayGoOn& may_go_on);
+class IndexStore;
 
-  /// The shape of each row, live or not. No two fragments share a shape.
+/// The image whose rows are read. It may have row rules.
+struct ShapeSource {
+  const table::Image& image;
+  IndexStore& store;
+  const table::MayGoOn& may_go_on;
+};
+
+/// Tells which rows of fragments have the same shape.
+struct RowShapes {
+  /// `rows` are of a table of the image.
+  static Result<RowShapes> of(const ShapeSource& source, const table::FragmentRows& rows,
+                              std::size_t fragment);
+  /// The same for all fragments, of which no two share a shape.
+  static Result<RowShapes> of(const ShapeSource& source, const table::FragmentRows& rows);
+
+  /// From the first row on, for live rows and others. The numbers are below `count`.
   env::LargeVector<std::uint32_t> of_rows;
   std::uint32_t count = 0;
+};
+
+/// Reads single live rows. Each result lasts until the next call of the same function.
+class ShapeReader {
+ public:
+  using Names = std::vector<std::string>;
+  using Properties = std::vector<std::pair<std::string_view, ValueShape>>;
+
+  ShapeReader(const schema::Schema& schema, TableId table, const table::NumberedRows& rows);
+
+  const table::NumberedRows& rows() const { return rows_; }
+  /// The sorted labels of a node, or the type of an edge.
+  Result<const Names*> labels(table::RowNumber row);
+  /// Those that are not null.
+  Result<const Properties*> properties(table::RowNumber row);
+
+ private:
+  Status read_typed(table::RowNumber row);
+
+  const schema::RecordType& type_;
+  const table::NumberedRows& rows_;
+  Names labels_;
+  Properties properties_;
+  std::vector<std::string_view> label_views_;
+  std::vector<columnar::NamedView> members_;
 };
 
 }  // namespace braid::index

@@ -4,45 +4,20 @@
 #include <algorithm>
 #include <map>
 
+#include "base/util/assert.h"
 #include "base/util/hash.h"
-#include "base/value/document.h"
+#include "storage/index/value_shape.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/fragment_members.h"
 
 namespace braid::index {
 namespace {
 
-/// A different bit for each type.
-std::uint32_t type_bit(const columnar::DocumentView& value) {
-  constexpr unsigned kFirstTagBit = 16;
-  return 1U << (value.kind == columnar::DocumentView::Kind::kTemporal
-                    ? kFirstTagBit + static_cast<unsigned>(value.tag)
-                    : static_cast<unsigned>(value.kind));
-}
-
-Status write_member_shape(std::string_view name, const columnar::DocumentView& value,
-                          base::ByteWriter& out) {
-  using enum columnar::DocumentView::Kind;
-  out.bytes(name);
-  out.u32(type_bit(value));
-  if (value.kind != kList) return Unit{};
-  std::uint32_t elements = 0;
-  if (columnar::floats_in(value)) {
-    elements = type_bit({kFloat});
-  } else {
-    BRAID_TRY(columnar::for_each_element(
-        columnar::container_bytes(value),
-        [&](std::string_view each) { elements |= type_bit(columnar::view_document(each)); }));
-  }
-  out.u32(elements);
-  return Unit{};
-}
-
 /// Hashes the shapes of the rows of a fragment.
 ///
-/// The hash of a shape is the sum of those of its labels and of each property with its types. A
-/// column therefore adds the same number to each of its rows, and reads no value unless the types
-/// within it can differ.
+/// The hash of a shape is the sum of those of its labels and of each property with its shape. A
+/// column therefore adds the same number to each of its rows, and reads no value unless the shapes
+/// within it can differ, as those of integers do.
 class ShapeHasher {
  public:
   explicit ShapeHasher(const table::Fragment& rows) : rows_(rows) {}
@@ -61,7 +36,7 @@ class ShapeHasher {
     BRAID_ASSIGN(const auto columns,
                  rows_.all_members(batch, columnar::packed::MemberKind::kEncoded));
     if (columns) {
-      for (const table::MemberArray& column : *columns) add_column(column);
+      for (const table::MemberArray& column : *columns) BRAID_TRY(add_column(batch, column));
     }
     std::string scratch;
     for (std::size_t row = 0; !columns && row < count; ++row) {
@@ -76,12 +51,15 @@ class ShapeHasher {
  private:
   static constexpr std::uint64_t kLabelsSeed = 1;
 
+  static base::Hash128 hash_of(std::string_view name, ValueShape shape) {
+    return base::xxh3_128(name, (std::uint64_t{shape.elements} << 8U) + kLabelsSeed + 1 +
+                                    static_cast<std::uint64_t>(shape.kind));
+  }
+
   base::Hash128 hash_of(std::string_view name, const columnar::DocumentView& value) {
-    scratch_.clear();
-    base::ByteWriter out(std::move(scratch_));
-    if (status_) status_ = write_member_shape(name, value, out);
-    scratch_ = std::move(out).take();
-    return base::xxh3_128(scratch_);
+    const Result<ValueShape> shape = shape_of(value);
+    if (!shape && status_) status_ = shape.error();
+    return hash_of(name, shape ? *shape : ValueShape{});
   }
 
   void add_document(std::size_t row, std::string_view document) {
@@ -91,15 +69,31 @@ class ShapeHasher {
     if (status_) status_ = std::move(read);
   }
 
-  void add_column(const table::MemberArray& column) {
+  Status add_integers(std::size_t batch, const table::MemberArray& column) {
+    BRAID_ASSIGN(const auto arrays, rows_.member_if_due(batch, column.name, SIZE_MAX));
+    BRAID_ASSERT(arrays.has_value());
+    const auto own = std::ranges::find(*arrays, column.kind, &table::MemberArray::kind);
+    const auto numbers = own->values->values<std::int64_t>();
+    ValueKind kind = ValueKind::kNull;
+    base::Hash128 hash;
+    column.rows->for_each([&](std::size_t row, std::size_t position) {
+      if (const ValueKind next = kind_of_integer(numbers[position]); next != kind)
+        hash = hash_of(column.name, ValueShape{kind = next});
+      hashes_[row] += hash;
+    });
+    return Unit{};
+  }
+
+  Status add_column(std::size_t batch, const table::MemberArray& column) {
     using columnar::packed::MemberKind;
+    if (column.kind == MemberKind::kInteger) return add_integers(batch, column);
     if (column.kind <= MemberKind::kString) {
       const base::Hash128 hash =
           hash_of(column.name, column.kind == MemberKind::kString
                                    ? columnar::DocumentView{columnar::DocumentView::Kind::kString}
                                    : columnar::packed::view_of_bits(column.kind, 0));
       column.rows->for_each([&](std::size_t row, std::size_t) { hashes_[row] += hash; });
-      return;
+      return Unit{};
     }
     column.rows->for_each([&](std::size_t row, std::size_t position) {
       const std::string_view encoded = column.values->bytes(position);
@@ -109,18 +103,18 @@ class ShapeHasher {
         hashes_[row] += hash_of(column.name, columnar::view_document(encoded));
       }
     });
+    return Unit{};
   }
 
   const table::Fragment& rows_;
   std::vector<base::Hash128> hashes_;
-  std::string scratch_;
   Status status_ = Unit{};
 };
 
 }  // namespace
 
 const table::IndexDefinition& shape_index() {
-  static const table::IndexDefinition kDefinition{table::IndexDefinition::Kind::schemaless, 1, {}};
+  static const table::IndexDefinition kDefinition{table::IndexDefinition::Kind::schemaless, 2, {}};
   return kDefinition;
 }
 

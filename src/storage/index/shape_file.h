@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rows of a schemaless table have the same *shape* if they have the same labels or edge type, the
-// same property names, and values of the same types. One row of a shape therefore describes all.
-// The shapes of a fragment are stored as an index file (docs/formats/indexes.md).
+// same property names, and values of the same shapes (value_shape.h). One row of a shape therefore
+// describes all. The shapes of a fragment are stored as an index file (docs/formats/indexes.md).
 // Layer: index. Threads: values.
 #pragma once
 

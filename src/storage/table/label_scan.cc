@@ -64,7 +64,7 @@ Status ScannedRow::members(std::vector<columnar::NamedView>& out) {
     return Unit{};
   }
   out.clear();
-  document_ = columnar::encode_document(decoded_->row.values[schema::kPropertiesProperty]);
+  document_ = columnar::encode_stored_document(decoded_->row.values[schema::kPropertiesProperty]);
   return columnar::for_each_member(document_, [&](std::string_view name, std::string_view value) {
     out.emplace_back(name, columnar::view_document(value));
   });

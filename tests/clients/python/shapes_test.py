@@ -95,7 +95,7 @@ class Shapes(FolderCase):
         self.assertEqual(graph.query("CALL db.propertyKeys()").column(), ["k", "v"])
 
     def files(self):
-        return {path: path.read_bytes() for pattern in ("*.csr", "*.0000000000000001.idx")
+        return {path: path.read_bytes() for pattern in ("*.csr", "*.0000000000000002.idx")
                 for path in self.path.rglob(pattern)}
 
     def test_answers_follow_writes_flushes_and_branches(self):

@@ -6,7 +6,10 @@
 #include <thread>
 
 #include "base/env/env.h"
+#include "engine/core/snapshot_core.h"
+#include "query/runtime/schemaless/derived_views.h"
 #include "query/statements/fixture.h"
+#include "storage/index/edge_census.h"
 
 namespace braid::graph_test {
 namespace {
@@ -205,19 +208,31 @@ TEST_F(DerivedViews, LabelsThatDifferAfterTheLengthOfAnIndexKeyStayApart) {
             "[1]");
 }
 
-TEST_F(DerivedViews, ASurveyReadsOneRowOfEachShapeAndIsKeptForItsSnapshot) {
+// I10
+TEST_F(DerivedViews, ACensusReadsOneRowOfEachShapeAndThenOnlyChangedRows) {
   open({});
-  write({}, "UNWIND range(1, 700) AS k CREATE (:Note {k: [k, 'k'][k % 2]})-[:ON {k: k}]->(:Topic)");
+  write({},
+        "CREATE (t:Topic) WITH t UNWIND range(1, 1400) AS k "
+        "CREATE (:Note {k: [k, 'k'][k % 2]})-[:ON {k: k}]->(t)");
   ASSERT_TRUE(graph_->optimize().ok());
-  write({}, "CREATE (:Note {other: 1})");
-  const std::string stats =
-      "CALL apoc.meta.stats() YIELD nodeCount, relCount, propertyKeyCount RETURN *";
-  const std::uint64_t before = core_->queried().keys_looked_up;
+  const auto work = [this] {
+    const auto snapshot = *core_->snapshot("main", nullptr);
+    const runtime::Source source = snapshot->source();
+    const exec::DerivedViews views(source, table::go_on);
+    const TableId nodes = source.image.schema().node_types()[0].id;
+    const auto rows = views.get<index::RowCensus>(views.row_census(source.image, nodes, ""));
+    const auto edges = views.get<index::EdgeCensus>(views.edge_census(source.image, {}));
+    return std::pair((*rows)->rows_read, (*edges)->steps);
+  };
+  const std::string add = "MATCH (t:Topic) CREATE (:Note {other: 1})-[:ON]->(t)";
 
-  work_of(stats, "[1401,2,700]");
-
-  EXPECT_EQ(core_->queried().keys_looked_up - before, 5U);
-  EXPECT_EQ(work_of(stats, "[1401,2,700]"), 0U);
+  EXPECT_EQ(work().first, 3U);
+  write({}, add);
+  EXPECT_EQ(work().first, 1U);
+  write({}, add);
+  EXPECT_LT(work().second, 10U);
+  EXPECT_EQ(read({}, "CALL apoc.meta.stats() YIELD nodeCount, relCount, propertyKeyCount RETURN *"),
+            "[1403,2,1402]");
 }
 
 TEST_F(DerivedViews, UnderRowRulesAHubIsReadThroughThemAfterEachCommit) {

@@ -8,8 +8,10 @@
 #include "query/runtime/negative_rows.h"
 #include "query/runtime/schemaless/label_sample.h"
 #include "query/runtime/schemaless/value_index.h"
+#include "storage/index/edge_census.h"
 #include "storage/index/edge_selection.h"
 #include "storage/index/edges_by_type.h"
+#include "storage/schema/evolution.h"
 
 namespace braid::exec {
 namespace {
@@ -91,6 +93,23 @@ ViewCache::Key DerivedViews::label_sample(TableId table, std::string_view label)
   return {ViewCache::Kind::kLabelSample, table, nullptr, std::move(name).take()};
 }
 
+ViewCache::Key DerivedViews::row_census(const table::Image& image, TableId table,
+                                        std::string_view label) {
+  base::ByteWriter name;
+  name.bytes(label);
+  return {ViewCache::Kind::kRowCensus, table,
+          image.may_hide(table) ? image.filter().get() : nullptr, std::move(name).take()};
+}
+
+ViewCache::Key DerivedViews::edge_census(const table::Image& image,
+                                         const index::NameFilter& targets) {
+  base::ByteWriter name;
+  for (const auto* const set : {&targets.included, &targets.excluded})
+    write_view_names(name, std::vector(set->begin(), set->end()));
+  return {ViewCache::Kind::kEdgeCensus, image.schema().edge_types().front().id,
+          image.filter().get(), std::move(name).take()};
+}
+
 DerivedViews::View DerivedViews::cached(const Key& key) const {
   ImageViews& views = source_.views;
   const env::Lock lock(views.mutex_);
@@ -156,6 +175,7 @@ Result<DerivedViews::View> DerivedViews::derive(const Key& key) const {
   const table::Image& image = source_.image;
   BRAID_ASSIGN(const base::Hash128 origin, ImageViews::origin(image, key));
   const auto build = [&](ImageViews& at_fork, const table::Image& fork) -> Status {
+    if (key.filter != nullptr) return Unit{};  // the fork has no row rules
     const runtime::Source source{fork, at_fork, source_.indexes};
     BRAID_TRY(DerivedViews(source, may_go_on_).derive(key));
     return Unit{};
@@ -177,6 +197,8 @@ Result<ViewCache::Version> DerivedViews::make(const Key& key, const Relatives& r
   if (key.kind == ViewCache::Kind::kLabelledRows) return make_labelled_rows(key, relatives);
   if (key.kind == ViewCache::Kind::kSelectedEdges) return make_selected_edges(key, relatives);
   if (key.kind == ViewCache::Kind::kValueIndex) return make_value_index(key, relatives);
+  if (key.kind == ViewCache::Kind::kRowCensus) return make_row_census(key, relatives);
+  if (key.kind == ViewCache::Kind::kEdgeCensus) return make_edge_census(key, relatives);
   if (key.kind == ViewCache::Kind::kIntegerIds) {
     BRAID_ASSIGN(const auto all, source_.views.all_rows(source_.image, key.table, may_go_on_));
     const auto earlier = std::static_pointer_cast<const IntegerIdIndex>(relatives.similar);
@@ -289,6 +311,47 @@ Result<ViewCache::Version> DerivedViews::make_value_index(const Key& key,
                             made->stored(),
                             made->stored_bytes(),
                             made->unflushed_bytes()};
+}
+
+// A census is derived by comparing the visible rows, so it is right even if its relative was made
+// under a filter that is gone and had the same address.
+Result<ViewCache::Version> DerivedViews::make_row_census(const Key& key,
+                                                         const Relatives& relatives) const {
+  using index::RowCensus;
+  BRAID_ASSIGN(const auto rows, source_.views.rows(source_.image, key.table, may_go_on_));
+  BRAID_ASSIGN(const auto made,
+               RowCensus::of({source_.image, source_.indexes, may_go_on_}, key.table,
+                             std::string(base::ByteReader(key.name).bytes()), rows,
+                             std::static_pointer_cast<const RowCensus>(relatives.similar)));
+  return ViewCache::Version{.view = made,
+                            .written_at = rows->written_at(),
+                            .delta_bytes = made->charge.bytes() + (rows->memory_bytes() / 256)};
+}
+
+Result<ViewCache::Version> DerivedViews::make_edge_census(const Key& key,
+                                                          const Relatives& relatives) const {
+  using index::EdgeCensus;
+  const table::Image& image = source_.image;
+  base::ByteReader name(key.name);
+  index::NameFilter targets;
+  for (auto* const set : {&targets.included, &targets.excluded}) {
+    for (std::string& each : read_view_names(name)) set->insert(std::move(each));
+  }
+  index::CountedGraph graph;
+  Position written_at;
+  for (const schema::TypeRef type : schema::types_of(image.schema())) {
+    BRAID_ASSIGN(graph.rows.emplace_back(), source_.views.rows(image, type->id, may_go_on_));
+    written_at = std::max(written_at, graph.rows.back()->written_at());
+    if (!type.is_edge) continue;
+    BRAID_ASSIGN(graph.topologies.emplace_back(),
+                 source_.views.topology(image, *type.edge(), may_go_on_));
+  }
+  const auto base = graph.topologies.front()->base();
+  BRAID_ASSIGN(const auto made,
+               EdgeCensus::of({image, source_.indexes, may_go_on_}, targets, std::move(graph),
+                              std::static_pointer_cast<const EdgeCensus>(relatives.similar)));
+  return ViewCache::Version{
+      made, {}, written_at, base.get(), base->memory_bytes(), made->charge.bytes()};
 }
 
 }  // namespace braid::exec

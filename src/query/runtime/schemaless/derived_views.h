@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The views that stand in for the tables, keys and statistics that a schemaless graph lacks. Each
-// is derived from that of an earlier image where possible. All of them include hidden rows.
+// is derived from that of an earlier image where possible. All but the censuses include hidden
+// rows.
 //
 // A statement does without a view until that has cost as much as building it. If only many
 // statements together have cost so much, the view is built in the background.
@@ -15,6 +16,10 @@
 
 #include "query/runtime/source.h"
 #include "storage/index/labelled_rows.h"
+
+namespace braid::index {
+struct NameFilter;
+}  // namespace braid::index
 
 namespace braid::exec {
 
@@ -32,6 +37,11 @@ class DerivedViews {
   static Key value_index(TableId table, const index::LabelTest& labels, std::string_view property);
   /// Of a LabelSample.
   static Key label_sample(TableId table, std::string_view label);
+  /// Of an index::RowCensus of the image's visible rows. An empty label stands for all rows, and a
+  /// typed table requires that.
+  static Key row_census(const table::Image& image, TableId table, std::string_view label);
+  /// Of an index::EdgeCensus of its visible rows. Requires: the schema has an edge type.
+  static Key edge_census(const table::Image& image, const index::NameFilter& targets);
 
   DerivedViews(const runtime::Source& source, table::MayGoOn may_go_on)
       : source_(source), may_go_on_(std::move(may_go_on)) {}
@@ -66,6 +76,8 @@ class DerivedViews {
   Result<ViewCache::Version> make_labelled_rows(const Key& key, const Relatives& relatives) const;
   Result<ViewCache::Version> make_selected_edges(const Key& key, const Relatives& relatives) const;
   Result<ViewCache::Version> make_value_index(const Key& key, const Relatives& relatives) const;
+  Result<ViewCache::Version> make_row_census(const Key& key, const Relatives& relatives) const;
+  Result<ViewCache::Version> make_edge_census(const Key& key, const Relatives& relatives) const;
 
   const runtime::Source& source_;
   table::MayGoOn may_go_on_;
