@@ -17,7 +17,7 @@
 #include "formats/input/row_writer.h"
 #include "formats/output/buffered_sink.h"
 #include "formats/output/writers.h"
-#include "storage/table/schemaless_row.h"
+#include "storage/table/label_scan.h"
 #include "storage/table/vector_stamps.h"
 #include "txn/write/callers_function.h"
 
@@ -77,9 +77,9 @@ class Exporter {
  private:
   template <class Append>
   Status rows(TableId table, const Append& append) {
-    const bool is_filtered = image_.schema().is_schemaless() && !options_.types.empty();
-    return image_.uncached().scan(table, [&](const table::StoredRow& stored) -> Status {
-      if (is_filtered && !table::has_label_or_type(stored.row, options_.types)) return Unit{};
+    table::LabelScan scan{table};
+    if (image_.schema().is_schemaless()) scan.labels = options_.types;
+    return scan_whole_rows(image_.uncached(), scan, [&](const table::StoredRow& stored) -> Status {
       append(stored.row);
       return piece_.size() < output::BufferedSink::kPieceBytes ? Status(Unit{}) : flush();
     });

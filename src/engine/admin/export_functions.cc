@@ -94,30 +94,26 @@ class ExportRun {
   Result<std::vector<output::ExportTable>> spread_tables() {
     const table::Image& image = snapshot_.image();
     const auto is_wanted = [this](const std::string& name) {
-      return options_.types.empty() || std::ranges::count(options_.types, name) > 0;
+      return std::ranges::count(options_.types, name) > 0;
     };
     table::MayGoOn may_go_on = snapshot_.permit().interruption();
     if (!may_go_on) may_go_on = table::go_on;
-    BRAID_ASSIGN(auto found, label_tables(snapshot_.source(), is_wanted, may_go_on));
+    BRAID_ASSIGN(const auto found, options_.types.empty()
+                                       ? all_label_tables(snapshot_.source(), may_go_on)
+                                       : label_tables(snapshot_.source(), is_wanted, may_go_on));
     for (const std::string& name : options_.types) {
       if (std::ranges::count(found, name, &LabelTable::name) == 0)
         return Error(ErrorCode::bad_request, "no row has this label or type").with("type", name);
     }
-    if (options_.types.empty()) {
-      BRAID_ASSIGN(LabelTable unlabelled, unlabelled_table(image, may_go_on));
-      if (unlabelled.count > 0) found.push_back(std::move(unlabelled));
-    }
-    const bool is_text = format_ == ExportFormat::kCsv || format_ == ExportFormat::kCsvExcel;
     std::vector<output::ExportTable> tables;
     for (const LabelTable& rows : found) {
       std::vector<output::ExportTable::Column> columns;
       columns.reserve(rows.columns.size());
-      for (const LabelTable::Column& each : rows.columns)
-        columns.push_back({each.name, each.type, std::bind_front(&LabelTable::Column::cell, each),
-                           rows.sparse_columns.contains(each.name)});
-      std::vector<std::string> labels;
-      if (rows.rows != nullptr) labels.push_back(rows.name);
-      tables.emplace_back(image, *rows.type, std::move(labels)).spread(std::move(columns), is_text);
+      for (const LabelTable::Column& each : rows.columns) {
+        columns.push_back({.name = each.name, .type = each.type, .has_gaps = each.has_gaps});
+        if (!each.is_plain) columns.back().cell = std::bind_front(&LabelTable::Column::cell, each);
+      }
+      tables.emplace_back(image, *rows.type, std::vector{rows.name}).spread(std::move(columns));
     }
     return tables;
   }

@@ -4,15 +4,22 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/core/access/permit.h"
+#include "engine/core/graph_core.h"
+#include "engine/core/guarded.h"
+#include "engine/core/snapshot_core.h"
+#include "engine/statements/label_properties.h"
 #include "engine/statements/result_types.h"
 #include "query/datum/convert.h"
 #include "query/datum/temporal.h"
 #include "query/runtime/schemaless/derived_views.h"
-#include "storage/schema/schemaless.h"
-#include "storage/table/schemaless_row.h"
+#include "storage/index/census.h"
+#include "storage/schema/evolution.h"
 
 namespace braid::engine {
 namespace {
+
+using index::ValueKind;
 
 /// A DateTime if that is exact, and otherwise ISO 8601 text. Null unless it is a datetime.
 Value instant_in_utc(const Value& value) {
@@ -29,61 +36,87 @@ Value instant_in_utc(const Value& value) {
                              : Value(datum::temporal_text(instant));
 }
 
-struct PropertyTypeChoice {
-  ColumnTypeChoice choice{{}, 0};
-  bool has_instants = true;
-  bool has_milliseconds = true;
-  std::uint64_t count = 0;
-
-  void add(const Value& value) {
-    ++count;
-    // Only JSON holds a list with a null in every format.
-    const auto* const list = value.as<Value::List>();
-    if (list != nullptr && std::ranges::any_of(*list, &Value::is_null)) choice.add(Value::Object());
-    choice.add(value);
-    if (!has_instants) return;
-    const Value instant = instant_in_utc(value);
-    has_instants = !instant.is_null();
-    has_milliseconds = has_milliseconds && instant.is<DateTime>();
-  }
-};
-
-using PropertyTypeChoices = std::map<std::string, PropertyTypeChoice>;
-
-void add_chosen_columns(const PropertyTypeChoices& choices, LabelTable& out) {
-  for (const auto& [name, seen] : choices) {
-    columnar::PropertyType type = seen.choice.type();
-    if (seen.has_milliseconds) type.kind = columnar::ScalarKind::date_time;
-    type.nullable = true;
-    out.columns.push_back({name, type, seen.has_instants});
-    if (seen.count < out.count) out.sparse_columns.insert(name);
+/// A value that ColumnTypeChoice cannot tell from any other of this kind.
+Value example_of(ValueKind kind) {
+  switch (kind) {
+    case ValueKind::kBool: return true;
+    case ValueKind::kInteger: return std::int64_t{0};
+    case ValueKind::kNegativeInteger: return std::int64_t{-1};
+    case ValueKind::kWideInteger: return std::int64_t{INT64_MAX};
+    case ValueKind::kWideNegativeInteger: return std::int64_t{INT64_MIN};
+    case ValueKind::kUnsigned: return std::uint64_t{UINT64_MAX};
+    case ValueKind::kFloat: return 0.0;
+    case ValueKind::kString: return "";
+    case ValueKind::kBlob: return Blob{};
+    case ValueKind::kDate: return Date{};
+    case ValueKind::kDateTime: return DateTime{};
+    // Only JSON holds a list with a null or a list in every format.
+    case ValueKind::kNull:
+    case ValueKind::kList:
+    case ValueKind::kObject: return Value::Object();
+    default: return Value::tagged(Value::Tag::kDuration, "");
   }
 }
 
-Status choose_label_columns(const runtime::Source& source, const table::MayGoOn& may_go_on,
-                            LabelTable& out) {
-  const auto key = exec::DerivedViews::labelled_rows(out.type->id, {{out.name}});
-  BRAID_ASSIGN(out.rows, exec::DerivedViews(source, may_go_on).get<index::LabelledRows>(key));
-  BRAID_ASSIGN(const auto visible, source.views.rows(source.image, out.type->id, may_go_on));
-  PropertyTypeChoices choices;
-  const table::RowNumber end = visible->end();
-  for (auto row = out.rows->next(0, end); row < end; row = out.rows->next(row + 1, end)) {
-    if (!visible->is_live(row)) continue;
-    if (++out.count % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
-    Value document;
-    if (const table::RowImage* const delta = visible->delta(row)) {
-      document = delta->values[schema::kPropertiesProperty];
-    } else {
-      const table::RowBlock& block = visible->base()->block_of(row);
-      BRAID_ASSIGN(document, block.source->value({block.batch, row - block.first},
-                                                 schema::kPropertiesProperty));
-    }
-    const auto* const members = document.as<Value::Object>();
-    for (std::size_t i = 0; members != nullptr && i < members->names.size(); ++i)
-      choices[members->names[i]].add(members->values[i]);
+LabelTable::Column column_of(const std::string& name, const index::Population::Shapes& shapes,
+                             std::int64_t rows) {
+  using enum ValueKind;
+  const auto has_only = [&](std::initializer_list<ValueKind> kinds) {
+    return std::ranges::all_of(
+        shapes, [&](const auto& each) { return std::ranges::count(kinds, each.first.kind) > 0; });
+  };
+  ColumnTypeChoice choice({}, 0);
+  for (const auto& [shape, count] : shapes) {
+    Value::List elements;
+    for (const ValueKind kind : shape.element_kinds()) elements.push_back(example_of(kind));
+    choice.add(shape.kind == kList ? Value(std::move(elements)) : example_of(shape.kind));
+    rows -= count;
   }
-  add_chosen_columns(choices, out);
-  return Unit{};
+  LabelTable::Column out{.name = name, .type = choice.type(), .has_gaps = rows > 0};
+  out.type.nullable = true;
+  if (has_only({kDateTime, kZonedDateTime, kLocalDateTime}))
+    out.type.kind = columnar::ScalarKind::date_time;
+  out.has_instants =
+      has_only({kDateTime, kZonedDateTime, kLocalDateTime, kFineZonedDateTime, kFineLocalDateTime});
+  out.is_plain = has_only({kInteger, kNegativeInteger, kWideInteger, kWideNegativeInteger}) ||
+                 std::ranges::any_of(std::array{kBool, kFloat, kString, kDate, kDateTime},
+                                     [&](ValueKind kind) { return has_only({kind}); });
+  return out;
+}
+
+/// The whole table's census if the label is empty.
+Result<index::RowCensus::Pointer> census_of(const runtime::Source& source, TableId table,
+                                            const std::string& label,
+                                            const table::MayGoOn& may_go_on) {
+  return exec::DerivedViews(source, may_go_on)
+      .get<index::RowCensus>(exec::DerivedViews::row_census(source.image, table, label));
+}
+
+/// The rows of each label, and under the empty name those that have none.
+std::map<std::string, index::Population> rows_by_label(const index::RowCensus& census) {
+  std::map<std::string, index::Population> out;
+  for (const auto& [labels, group] : census.groups) {
+    if (labels.empty()) out[""].add(group);
+    for (const std::string& label : labels) out[label].add(group);
+  }
+  return out;
+}
+
+Result<index::Population> rows_of_label(const runtime::Source& source, TableId table,
+                                        const std::string& label, const table::MayGoOn& may_go_on) {
+  BRAID_ASSIGN(const auto census, census_of(source, table, label, may_go_on));
+  index::Population out;
+  for (const auto& [labels, group] : census->groups) out.add(group);
+  return out;
+}
+
+LabelTable table_with(const schema::Schema& schema, bool is_edge, const std::string& name,
+                      const index::Population& rows) {
+  LabelTable out{schema::types_of(schema)[is_edge ? 1 : 0].record, is_edge, name,
+                 static_cast<std::uint64_t>(rows.count)};
+  for (const auto& [property, shapes] : rows.properties)
+    out.columns.push_back(column_of(property, shapes, rows.count));
+  return out;
 }
 
 Value without_tags(const Value& value) {
@@ -92,6 +125,20 @@ Value without_tags(const Value& value) {
   Value::List elements = *value.as<Value::List>();
   for (Value& element : elements) element = without_tags(element);
   return elements;
+}
+
+LabelProperty described(const std::string& name, const index::Population::Shapes& shapes) {
+  const auto is_number = [](ValueKind kind) {
+    return kind >= ValueKind::kInteger && kind <= ValueKind::kFloat;
+  };
+  LabelProperty out{name};
+  for (const auto& [shape, count] : shapes) {
+    const std::vector<ValueKind> elements = shape.element_kinds();
+    if (shape.kind == ValueKind::kString || std::ranges::count(elements, ValueKind::kString) > 0)
+      out.has_text = true;
+    if (!elements.empty() && std::ranges::all_of(elements, is_number)) out.has_vectors = true;
+  }
+  return out;
 }
 
 }  // namespace
@@ -105,33 +152,49 @@ Result<std::vector<LabelTable>> label_tables(
     const runtime::Source& source, const std::function<bool(const std::string&)>& is_wanted,
     const table::MayGoOn& may_go_on) {
   const schema::Schema& schema = source.image.schema();
-  const schema::RecordType* const types[] = {&schema.node_types()[0], &schema.edge_types()[0]};
   std::vector<LabelTable> tables;
-  for (const schema::RecordType* const type : types) {
+  for (const schema::TypeRef type : schema::types_of(schema)) {
     BRAID_ASSIGN(const auto names, index::names_in_use(source.image, {type->id}, source.indexes));
     for (const std::string& name : names) {
       if (!is_wanted(name)) continue;
-      LabelTable made{type, type == types[1], name};
-      BRAID_TRY(choose_label_columns(source, may_go_on, made));
-      if (made.count > 0) tables.push_back(std::move(made));
+      BRAID_ASSIGN(const index::Population rows, rows_of_label(source, type->id, name, may_go_on));
+      if (rows.count > 0) tables.push_back(table_with(schema, type.is_edge, name, rows));
     }
   }
   return tables;
 }
 
-Result<LabelTable> unlabelled_table(const table::Image& image, const table::MayGoOn& may_go_on) {
-  LabelTable out{&image.schema().node_types()[0], false, ""};
-  PropertyTypeChoices choices;
-  BRAID_TRY(image.uncached().scan(out.type->id, [&](const table::StoredRow& stored) {
-    if (table::labels_or_type(stored.row).empty()) {
-      ++out.count;
-      const auto& [names, values] = table::schemaless_properties(stored.row);
-      for (std::size_t i = 0; i < names.size(); ++i) choices[names[i]].add(values[i]);
-    }
-    return may_go_on();
-  }));
-  add_chosen_columns(choices, out);
-  return out;
+Result<std::vector<LabelTable>> all_label_tables(const runtime::Source& source,
+                                                 const table::MayGoOn& may_go_on) {
+  const schema::Schema& schema = source.image.schema();
+  std::vector<LabelTable> tables;
+  for (const schema::TypeRef type : schema::types_of(schema)) {
+    BRAID_ASSIGN(const auto census, census_of(source, type->id, "", may_go_on));
+    for (const auto& [name, rows] : rows_by_label(*census))
+      tables.push_back(table_with(schema, type.is_edge, name, rows));
+  }
+  if (!tables.empty() && tables.front().name.empty())
+    std::ranges::rotate(tables, tables.begin() + 1);
+  return tables;
+}
+
+Result<std::vector<LabelProperty>> label_properties(const Snapshot& snapshot,
+                                                    const std::string& label,
+                                                    const QueryOptions& options) {
+  return guarded([&]() -> Result<std::vector<LabelProperty>> {
+    BRAID_ASSIGN(const auto* const core, authorised_core(snapshot, Action::kRead));
+    std::vector<LabelProperty> out;
+    if (label.empty()) return out;
+    const datum::Budget budget(
+        core->core()->env().clock,
+        callers_limits(core->caller(),
+                       {options.memory_bytes_max, options.time_ms_max, options.cancellation}));
+    BRAID_ASSIGN(const index::Population rows,
+                 rows_of_label(core->source(), core->image().schema().node_types()[0].id, label,
+                               [&] { return budget.poll(); }));
+    for (const auto& [name, shapes] : rows.properties) out.push_back(described(name, shapes));
+    return out;
+  });
 }
 
 }  // namespace braid::engine

@@ -7,12 +7,11 @@
 
 #include "base/util/percent.h"
 #include "base/util/similar_name.h"
-#include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "formats/input/tabular/exported_columns.h"
-#include "formats/input/tabular/type_note.h"
 #include "formats/output/field_text.h"
-#include "storage/table/schemaless_row.h"
+#include "formats/output/schemaless_cells.h"
+#include "storage/table/label_scan.h"
 
 namespace braid::output {
 
@@ -85,7 +84,8 @@ Result<bool> ExportTable::has_rows() const {
 
 std::string ExportTable::file_stem() const {
   const char* const kind = is_edge() ? "edges" : "nodes";
-  if (spread_ && labels_.empty()) return "no.label";  // the point of a label would be encoded
+  if (spread_ && labels_.front().empty())
+    return "no.label";  // the point of a label would be encoded
   if (spread_) {
     return base::percent_encode_if(
         labels_.front(), [](char c) { return c == '\0' || c == '/' || c == '.' || c == '%'; });
@@ -133,19 +133,38 @@ Status ExportTable::scan_stored(
   for (std::size_t i = start.table; i < count; ++i) {
     const schema::EdgeType* const edge =
         is_edge() ? &image_.schema().tables_of(*edge_)[i] : nullptr;
-    const auto visit_selected = [&](const table::StoredRow& stored) -> Status {
-      if (!labels_.empty() && !table::has_label_or_type(stored.row, labels_)) return Unit{};
-      if (labels_.empty() && spread_ && !table::labels_or_type(stored.row).empty()) return Unit{};
-      return visit(stored.row, edge);
-    };
-    BRAID_TRY(image_.scan(edge != nullptr ? edge->id : type_->id, visit_selected,
-                          i == start.table ? start.id : ""));
+    BRAID_TRY(table::scan_whole_rows(
+        image_, {edge != nullptr ? edge->id : type_->id, labels_, i == start.table ? start.id : ""},
+        [&](const table::StoredRow& stored) { return visit(stored.row, edge); }));
   }
   return Unit{};
 }
 
 Status ExportTable::scan(const std::function<Status(std::span<const Value>)>& visit) const {
   return scan_from({}, [&](std::span<const Value> row, std::size_t) { return visit(row); });
+}
+
+Status ExportTable::scan_fields(const std::function<Status(Fields)>& visit) const {
+  if (type_->is_schemaless) {
+    SchemalessCells cells(spread_ ? &*spread_ : nullptr, is_edge(), true);
+    return table::scan_labels(image_, {type_->id, labels_}, [&](table::ScannedRow& row) -> Status {
+      BRAID_TRY(cells.read(row));
+      return visit(cells.fields());
+    });
+  }
+  const std::vector<Column> all = columns();
+  std::vector<std::string> texts(all.size());
+  std::vector<std::optional<std::string_view>> fields(all.size());
+  return scan([&](std::span<const Value> row) {
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      fields[i].reset();
+      if (row[i].is_null()) continue;
+      fields[i] = texts[i] = all[i].type.kind == columnar::ScalarKind::json
+                                 ? json_text(row[i])
+                                 : field_text(row[i], {.blob_prefix = true});
+    }
+    return visit(fields);
+  });
 }
 
 Result<bool> ExportTable::scan_until(
@@ -157,6 +176,14 @@ Result<bool> ExportTable::scan_until(
 Status ExportTable::scan_from(
     const Start& start,
     const std::function<Status(std::span<const Value>, std::size_t)>& visit) const {
+  if (spread_) {
+    SchemalessCells cells(&*spread_, is_edge(), false);
+    return table::scan_labels(image_, {type_->id, labels_, start.id},
+                              [&](table::ScannedRow& row) -> Status {
+                                BRAID_TRY(cells.read(row));
+                                return visit(cells.values(), 0);
+                              });
+  }
   std::vector<Value> values;
   const schema::EdgeType* const first =
       is_edge() ? image_.schema().tables_of(*edge_).data() : nullptr;
@@ -167,11 +194,7 @@ Status ExportTable::scan_from(
       values.emplace_back(row.src);
       values.emplace_back(row.dst);
     }
-    if (spread_) {
-      append_spread_cells(row, values);
-    } else {
-      values.insert(values.end(), row.values.begin(), row.values.end());
-    }
+    values.insert(values.end(), row.values.begin(), row.values.end());
     if (edge != nullptr && edge->table_count > 1) {
       values.emplace_back(image_.schema().from_type(*edge).name);
       values.emplace_back(image_.schema().to_type(*edge).name);
@@ -179,30 +202,6 @@ Status ExportTable::scan_from(
     return visit(values, static_cast<std::size_t>(edge - first));
   };
   return scan_stored(visit_values, start);
-}
-
-void ExportTable::append_spread_cells(const table::RowImage& row, std::vector<Value>& cells) const {
-  const auto is_evident = [this](const Column& column, const Value& stored, const Value& cell) {
-    // pandas turns the integers of a column with gaps into floats.
-    if (column.has_gaps && stored.is<std::int64_t>()) return false;
-    if (!is_text_) return cell == stored;
-    return tabular::is_evident_in_csv(field_text(cell, {.blob_prefix = true}), stored);
-  };
-  Value::Object notes;
-  for (const Column& column : *spread_) {
-    const Value* const stored =
-        columnar::find_member(table::schemaless_properties(row), column.name);
-    cells.push_back(stored != nullptr ? column.cell(*stored) : Value());
-    const bool is_json = column.type.kind == columnar::ScalarKind::json;
-    if (stored == nullptr || (!is_json && is_evident(column, *stored, cells.back()))) continue;
-    notes.names.push_back(column.name);
-    notes.values.push_back(is_json ? Value(std::string(tabular::kJsonNote))
-                                   : tabular::type_note_of(*stored));
-  }
-  const std::vector<std::string> names = table::labels_or_type(row);
-  cells.emplace_back(is_edge() ? names.front()
-                               : field_text(Value::List(names.begin(), names.end())));
-  cells.push_back(notes.names.empty() ? Value() : Value(field_text(std::move(notes))));
 }
 
 std::string ExportTable::json_text(const Value& value) const {

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/util/visit.h"
@@ -23,11 +24,13 @@ class ExportTable {
   struct Column {
     std::string name;
     columnar::PropertyType type = {};
-    /// For spread(): converts a value of the property to the type.
+    /// For spread(): converts a value of the property to the type. Empty if they all have it.
     std::function<Value(const Value&)> cell = {};
     /// For spread(): some rows lack the property.
     bool has_gaps = false;
   };
+  /// The cells of a row as the fields of a text file, before they are quoted.
+  using Fields = std::span<const std::optional<std::string_view>>;
   /// Where a scan begins: one of the type's tables, counted from 0, and the first id in it.
   struct Start {
     std::size_t table;
@@ -45,11 +48,8 @@ class ExportTable {
               std::vector<std::string> labels);
 
   /// Gives the rows of one label these properties as columns, in place of the stored columns.
-  /// Without a label, the rows are the nodes that have none. `is_text`: the cells are for CSV.
-  void spread(std::vector<Column> properties, bool is_text) {
-    spread_ = std::move(properties);
-    is_text_ = is_text;
-  }
+  /// They ascend by name. The empty label stands for the nodes that have none.
+  void spread(std::vector<Column> properties) { spread_ = std::move(properties); }
   bool is_spread() const { return spread_.has_value(); }
 
   const schema::RecordType& type() const { return *type_; }
@@ -61,6 +61,8 @@ class ExportTable {
   std::vector<Column> columns() const;
   /// Visits one value for each column.
   Status scan(const std::function<Status(std::span<const Value>)>& visit) const;
+  /// As scan(), for CSV. The notes of a spread table are those that its texts need.
+  Status scan_fields(const std::function<Status(Fields)>& visit) const;
   /// As scan(), without reading earlier rows. Also passes the number of each row's table.
   Status scan_from(const Start& start,
                    const std::function<Status(std::span<const Value>, std::size_t)>& visit) const;
@@ -77,14 +79,12 @@ class ExportTable {
 
  private:
   Result<bool> has_rows() const;
-  void append_spread_cells(const table::RowImage& row, std::vector<Value>& cells) const;
 
   table::Image image_;
   const schema::RecordType* type_;
   const schema::EdgeType* edge_;
   std::vector<std::string> labels_;
   std::optional<std::vector<Column>> spread_;
-  bool is_text_ = false;
 };
 
 }  // namespace braid::output

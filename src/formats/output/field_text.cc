@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/output/field_text.h"
 
+#include <algorithm>
+
 namespace braid::output {
 
 std::string field_text(const Value& value, const columnar::JsonOptions& options) {
@@ -13,24 +15,40 @@ std::string field_text(const Value& value, const columnar::JsonOptions& options)
 }
 
 bool looks_like_formula(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
-  return first != std::string_view::npos &&
-         std::string_view("=+-@").find(text[first]) != std::string_view::npos;
+  for (const char c : text) {
+    if (c != ' ' && c != '\t' && c != '\r' && c != '\n')
+      return c == '=' || c == '+' || c == '-' || c == '@';
+  }
+  return false;
+}
+
+CsvQuoting::CsvQuoting(std::string_view special) {
+  for (const char c : special) is_special_[static_cast<unsigned char>(c)] = true;
+}
+
+void CsvQuoting::append(std::string& out, std::string_view text) const {
+  const auto is_special = [this](char c) { return is_special_[static_cast<unsigned char>(c)]; };
+  if (text.empty() || text.front() == ' ' || text.back() == ' ' ||
+      std::ranges::any_of(text, is_special)) {
+    append_quoted_field(out, text);
+  } else {
+    out += text;
+  }
+}
+
+void append_quoted_field(std::string& out, std::string_view text) {
+  const std::size_t begin = out.size();
+  out.resize(begin + (2 * text.size()) + 2, '"');
+  char* at = &out[begin + 1];
+  for (const char c : text) {
+    *at = c;
+    at += c == '"' ? 2 : 1;
+  }
+  out.resize(static_cast<std::size_t>(at + 1 - out.data()));
 }
 
 void append_csv_field(std::string& out, std::string_view text, std::string_view special) {
-  const bool is_plain = !text.empty() && text.front() != ' ' && text.back() != ' ' &&
-                        text.find_first_of(special) == std::string_view::npos;
-  if (is_plain) {
-    out += text;
-    return;
-  }
-  out += '"';
-  for (const char c : text) {
-    if (c == '"') out += '"';
-    out += c;
-  }
-  out += '"';
+  CsvQuoting(special).append(out, text);
 }
 
 }  // namespace braid::output

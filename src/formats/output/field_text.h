@@ -3,6 +3,7 @@
 // Threads: pure functions.
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
 
@@ -18,5 +19,16 @@ bool looks_like_formula(std::string_view text);
 
 /// Quotes text that is empty, has outer spaces, or contains one of the `special` characters.
 void append_csv_field(std::string& out, std::string_view text, std::string_view special);
+void append_quoted_field(std::string& out, std::string_view text);
+
+/// append_csv_field() for many fields.
+class CsvQuoting {
+ public:
+  explicit CsvQuoting(std::string_view special);
+  void append(std::string& out, std::string_view text) const;
+
+ private:
+  std::array<bool, 256> is_special_{};
+};
 
 }  // namespace braid::output

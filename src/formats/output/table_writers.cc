@@ -20,10 +20,6 @@
 namespace braid::output {
 namespace {
 
-bool is_json_column(const ExportTable::Column& column) {
-  return column.type.kind == columnar::ScalarKind::json;
-}
-
 class ArrowExport {
  public:
   explicit ArrowExport(const ExportTable& rows) : rows_(rows), batch_(rows) {}
@@ -96,7 +92,7 @@ Status write_parquet(const ExportTable& rows, const ExportSink& sink) {
 Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink,
                  std::vector<Warning>& warnings) {
   // Includes what a reader that detects the dialect could take for a delimiter or a comment.
-  constexpr std::string_view kSpecial = ",\"\r\n;\t|#";
+  const CsvQuoting quoting(",\"\r\n;\t|#");
   const std::vector<ExportTable::Column> columns = rows.columns();
   // A load removes the apostrophes, so none may be ambiguous.
   const auto is_formula = for_excel ? tabular::needs_apostrophe : looks_like_formula;
@@ -105,27 +101,31 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
   for (const ExportTable::Column& column : columns) {
     if (&column != columns.data()) line += ',';
     const bool is_escaped = for_excel && is_formula(column.name);
-    append_csv_field(line, is_escaped ? "'" + column.name : column.name, kSpecial);
+    quoting.append(line, is_escaped ? "'" + column.name : column.name);
   }
   BRAID_TRY(out.append(line += "\r\n"));
   // A load skips a row that repeats the header, unless it is quoted differently.
   std::string header;
   for (const auto& column : columns) header.append(header.empty() ? "" : ",").append(column.name);
   bool has_formulas = false;
-  BRAID_TRY(rows.scan([&](std::span<const Value> row) {
+  std::string escaped;
+  BRAID_TRY(rows.scan_fields([&](ExportTable::Fields row) {
     line.clear();
     for (std::size_t i = 0; i < row.size(); ++i) {
       if (i > 0) line += ',';
-      if (row[i].is_null()) continue;
-      std::string text = is_json_column(columns[i]) ? rows.json_text(row[i])
-                                                    : field_text(row[i], {.blob_prefix = true});
-      if (!columnar::is_numeric(columns[i].type.kind) && is_formula(text)) {
+      if (!row[i]) continue;
+      std::string_view text = *row[i];
+      const bool is_numeric = columnar::is_numeric(columns[i].type.kind);
+      if (!is_numeric && is_formula(text)) {
         has_formulas = true;
-        if (for_excel) text.insert(0, 1, '\'');
+        if (for_excel) text = escaped.assign(1, '\'').append(text);
       }
       // Quotes tell the string NULL or \N from a missing value.
-      const bool is_null_word = row[i].is<std::string>() && tabular::is_missing_word(text);
-      append_csv_field(line, text, is_null_word ? std::string_view(text) : kSpecial);
+      if (!is_numeric && tabular::is_missing_word(text)) {
+        append_quoted_field(line, text);
+      } else {
+        quoting.append(line, text);
+      }
     }
     if (const std::size_t comma = line.find(','); line == header && comma != std::string::npos)
       line.insert(comma, 1, '"').insert(0, 1, '"');

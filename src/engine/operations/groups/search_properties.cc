@@ -92,20 +92,24 @@ Result<bool> SearchProperties::has_label() const {
   return !found.rows.empty();
 }
 
-Result<SearchProperties::Names> SearchProperties::keys() const {
-  BRAID_ASSIGN(const QueryResult found,
-               query_nodes("WITH DISTINCT keys(n) AS names UNWIND names AS name "
-                           "RETURN DISTINCT name"));
+Result<SearchProperties::Names> SearchProperties::keys_with(
+    bool engine::LabelProperty::* content) const {
+  BRAID_ASSIGN(const auto properties, engine::label_properties(snapshot_, label_, options_));
   Names out;
-  for (const std::vector<Value>& row : found.rows) out.push_back(*row[0].as<std::string>());
-  std::ranges::sort(out);
+  for (const engine::LabelProperty& each : properties) {
+    if (each.*content) out.push_back(each.name);
+  }
+  // A search of nodes that have no text yet finds nothing, and is no mistake.
+  if (out.empty() && !properties.empty() && content == &engine::LabelProperty::has_text)
+    out.push_back(properties.front().name);
   return out;
 }
 
 Result<SearchProperties::Names> SearchProperties::texts() const {
   const DeclaredProperties declared = declared_for(search::Kind::text, snapshot_, label_);
   if (!declared.indexed.empty()) return Names(declared.indexed.begin(), declared.indexed.end());
-  if (engine::snapshot_schema(snapshot_).is_schemaless()) return keys();
+  if (engine::snapshot_schema(snapshot_).is_schemaless())
+    return keys_with(&engine::LabelProperty::has_text);
   return Names(declared.all.begin(), declared.all.end());
 }
 
@@ -126,7 +130,7 @@ Result<SearchProperties::Names> SearchProperties::vectors(std::size_t length) co
   Names candidates(preferred.begin(), preferred.end());
   if (candidates.size() == 1) return candidates;
   if (preferred.empty() && engine::snapshot_schema(snapshot_).is_schemaless()) {
-    BRAID_ASSIGN(candidates, keys());
+    BRAID_ASSIGN(candidates, keys_with(&engine::LabelProperty::has_vectors));
   }
   Names fitting;
   Names others;

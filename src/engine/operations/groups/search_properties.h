@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "engine/statements/label_properties.h"
 
 namespace braid::ops::search_group {
 
@@ -19,7 +20,7 @@ class SearchProperties {
   SearchProperties(const Snapshot& snapshot, std::string label, QueryOptions options);
 
   // All results are sorted.
-  /// Those with a full-text index; without any, all that may hold text.
+  /// Those with a full-text index; without any, all that hold text.
   Result<Names> texts() const;
   /// Those that hold vectors. It prefers the ones with an index, and then those of this length.
   Result<Names> vectors(std::size_t length) const;
@@ -30,7 +31,7 @@ class SearchProperties {
 
  private:
   /// Of a schemaless graph.
-  Result<Names> keys() const;
+  Result<Names> keys_with(bool engine::LabelProperty::* content) const;
   /// The length of the first list of numbers among the first values; 0 if there is none.
   Result<std::size_t> vector_length(const std::string& property) const;
   Result<QueryResult> query_nodes(const std::string& clauses) const;

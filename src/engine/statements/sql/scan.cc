@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "query/runtime/schemaless/derived_views.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/schemaless_row.h"
 #include "storage/table/statistics.h"
@@ -36,6 +37,9 @@ bool zone_excludes(const table::RowBlock& block, const Filter& filter) {
 
 /// Whether SQL compares the column's values as Braid's keys and indexes do.
 bool compares_alike(const Table& owner, const Column& column) {
+  if (column.role == Column::Role::kMember &&
+      (!owner.label->columns[column.slot].is_plain || column.type == "TIMESTAMP"))
+    return false;
   if (column.type == "TIMESTAMP") return owner.type != nullptr;  // a user table stores its text
   constexpr std::string_view kTypes[] = {"VARCHAR", "BOOLEAN", "INTEGER",      "UINTEGER", "BIGINT",
                                          "UBIGINT", "DATE",    "TIMESTAMP_MS", "UUID"};
@@ -152,10 +156,21 @@ class ScanOpener {
       lookup.equal.emplace_back();
       for (const Value& value : filter->values) lookups.emplace_back(lookup).equal.back() = value;
     };
+    const auto add_range = [&](index::Lookup range, std::uint64_t slot, Column::Role role) {
+      if (const Filter* const low = filter_on(slot, "min", role)) range.low = low->values[0];
+      if (const Filter* const high = filter_on(slot, "max", role)) range.high = high->values[0];
+      if (range.low || range.high) choices.push_back({range});
+    };
+    for (std::size_t i = 0; table_.label && i < table_.label->columns.size(); ++i) {
+      const index::Lookup lookup{.table = type.id,
+                                 .properties = {table_.label->columns[i].name},
+                                 .label = table_.label->name};
+      add_equal(lookup, filter_on(i, "in", Column::Role::kMember));
+      add_range(lookup, i, Column::Role::kMember);
+    }
     if (type.is_schemaless) {
       add_equal({type.id, true},
                 filter_on(schema::kLabelsProperty, table_.is_edge ? "in" : "contains"));
-      return choices;
     }
     for (const auto& tuple : index::indexed_tuples(type)) {
       index::Lookup lookup{type.id};
@@ -163,10 +178,7 @@ class ScanOpener {
         lookup.properties.push_back(type.properties[property].name);
         const Filter* const equal = filter_on(property, "in");
         add_equal(lookup, equal);
-        index::Lookup range = lookup;
-        if (const Filter* const low = filter_on(property, "min")) range.low = low->values[0];
-        if (const Filter* const high = filter_on(property, "max")) range.high = high->values[0];
-        if (range.low || range.high) choices.push_back({range});
+        add_range(lookup, property, Column::Role::kValue);
         if (equal == nullptr || equal->values.size() != 1) break;
         lookup.equal.push_back(equal->values[0]);
       }
@@ -179,14 +191,17 @@ class ScanOpener {
   Result<bool> is_selective(const Lookups& lookups) const {
     // Estimates count hidden rows, and EXPLAIN ANALYZE shows the choice.
     if (sources_.image.may_hide(table_.type->id)) return !lookups[0].equal.empty();
+    BRAID_ASSIGN(const std::uint64_t all, estimate_rows(sources_, table_));
+    // The index of a property also has the rows of other labels.
+    const std::uint64_t limit =
+        std::max(table_.label ? std::min(kCheapLookups, all) : kCheapLookups, all / kRowsPerLookup);
     std::uint64_t matches = 0;
     for (const index::Lookup& lookup : lookups) {
       BRAID_ASSIGN(const std::uint64_t count,
                    index::estimate(sources_.image, lookup, sources_.indexes));
-      matches += count;
+      if ((matches += count) > limit) return false;
     }
-    BRAID_ASSIGN(const std::uint64_t all, estimate_rows(sources_, table_));
-    return matches <= std::max(kCheapLookups, all / kRowsPerLookup);
+    return true;
   }
 
   Status read_index(const Lookups& lookups) {
@@ -203,9 +218,14 @@ class ScanOpener {
   }
 
   Status read_blocks() {
-    BRAID_ASSIGN(scan_.numbered, sources_.views.rows(sources_.image, table_.type->id,
-                                                     [&] { return budget_.poll(); }));
-    BRAID_TRY(scan_.numbered->base()->check_ids());
+    const table::MayGoOn may_go_on = [this] { return budget_.poll(); };
+    BRAID_ASSIGN(scan_.numbered, sources_.views.rows(sources_.image, table_.type->id, may_go_on));
+    if (table_.label) {
+      const runtime::Source source{sources_.image, sources_.views, sources_.indexes};
+      const auto key = exec::DerivedViews::labelled_rows(table_.type->id, {{table_.label->name}});
+      BRAID_ASSIGN(scan_.labelled,
+                   exec::DerivedViews(source, may_go_on).get<index::LabelledRows>(key));
+    }
     const bool has_values = std::ranges::any_of(scan_.request.columns, [&](const Column& column) {
       return is_sent_as_values(table_, column);
     });
@@ -216,13 +236,23 @@ class ScanOpener {
       if (std::ranges::any_of(scan_.request.filters,
                               [&](const Filter& filter) { return zone_excludes(block, filter); }))
         continue;
-      for (std::uint32_t begin = 0; begin < block.rows; begin += step)
-        scan_.ranges.push_back({&block, begin, std::min(begin + step, block.rows)});
+      const table::RowNumber end = block.first + block.rows;
+      if (next_row(block.first, end) < end) BRAID_TRY(block.source->check_ids(block.batch));
+      for (auto row = next_row(block.first, end); row < end; row = next_row(row, end)) {
+        const std::uint32_t begin = row - block.first;
+        row += std::min(step, end - row);
+        scan_.ranges.push_back({&block, begin, row - block.first});
+      }
     }
     for (const table::RowNumber row : scan_.numbered->changed()) {
       if (const table::RowImage* const delta = scan_.numbered->delta(row)) BRAID_TRY(add(*delta));
     }
-    return Unit{};
+    return scan_.numbered->base()->damage();
+  }
+
+  /// The first row in [from, until) that the table may have; otherwise `until`.
+  table::RowNumber next_row(table::RowNumber from, table::RowNumber until) const {
+    return scan_.labelled != nullptr ? scan_.labelled->next(from, until) : from;
   }
 
   const Sources& sources_;

@@ -9,6 +9,7 @@
 #include "engine/statements/sql/tables.h"
 #include "query/datum/budget.h"
 #include "query/runtime/views.h"
+#include "storage/index/labelled_rows.h"
 #include "storage/index/secondary.h"
 #include "storage/table/mutation_builder.h"
 
@@ -56,6 +57,8 @@ struct Scan {
   /// For EXPLAIN ANALYZE.
   std::string access = "scan";
   std::shared_ptr<const table::NumberedRows> numbered = nullptr;
+  /// Of the table of a label. It includes hidden rows.
+  index::LabelledRows::Pointer labelled = nullptr;
   /// These are the first parts.
   std::vector<BlockRange> ranges = {};
   /// The requested columns of the rows that are in no block or were looked up.

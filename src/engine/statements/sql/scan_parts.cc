@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the parts of a scan in the encodings of query/lang/sql/protocol.h.
 #include <algorithm>
+#include <bit>
 
 #include "base/columns/arrow/property_column.h"
 #include "base/util/ascii.h"
@@ -8,6 +9,7 @@
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
 #include "engine/statements/sql/scan.h"
+#include "query/runtime/schemaless/member_block.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::engine::sql {
@@ -59,12 +61,11 @@ class BlockWriter {
         out_(out) {
     const table::NumberedRows& rows = *scan.numbered;
     may_hide_ = rows.has_hidden_rows();
-    const auto& label = request_.table.label;
-    if (rows.is_plain() && !may_hide_ && !label) return;
+    if (rows.is_plain() && !may_hide_ && scan.labelled == nullptr) return;
     const bool has_changes = rows.changes(block_);
     for (std::uint32_t offset = range.begin; offset < range.end; ++offset) {
       const table::RowNumber row = block_.first + offset;
-      if (label && !label->rows->contains(row)) continue;
+      if (scan.labelled != nullptr && !scan.labelled->contains(row)) continue;
       if (rows.is_live(row) && (!has_changes || rows.delta(row) == nullptr))
         selected_.push_back(offset);
     }
@@ -181,8 +182,56 @@ class BlockWriter {
     return Unit{};
   }
 
+  /// Calls `visit(i, bits, text)` for the rows that have a property with plain values.
+  template <class Visit>
+  Status for_each_member(const std::string& name, const Visit& visit) const {
+    using Kind = columnar::DocumentView::Kind;
+    BRAID_ASSIGN(const auto arrays, runtime::MemberBlock::if_due(block_, name, count_));
+    for (std::size_t i = 0; i < count_; ++i) {
+      if (arrays) {
+        const auto [part, at] =
+            arrays->find(block_.first + static_cast<std::uint32_t>(offset_of(i)));
+        if (part == nullptr) continue;
+        if (part->type != runtime::MemberBlock::kUnread) {
+          part->bits != nullptr ? visit(i, part->bits[at], {}) : visit(i, 0, part->texts[at]);
+          continue;
+        }
+      }
+      BRAID_ASSIGN(const auto value, block_.source->member({block_.batch, offset_of(i)}, name));
+      if (value.kind == Kind::kNull) continue;
+      visit(i, value.kind == Kind::kFloat ? std::bit_cast<std::int64_t>(value.real) : value.integer,
+            value.bytes);
+    }
+    return Unit{};
+  }
+
+  Status write_member(const LabelTable::Column& column) {
+    const bool is_text = column.type.kind == columnar::ScalarKind::string;
+    std::size_t width = column.type.kind == columnar::ScalarKind::date ? 4 : 8;
+    if (column.type.kind == columnar::ScalarKind::boolean) width = 1;
+    std::vector<std::uint8_t> validity((count_ + 7) / 8);
+    std::vector<std::string_view> texts(is_text ? count_ : 0);
+    std::string fixed(is_text ? 0 : count_ * width, '\0');
+    static_assert(std::endian::native == std::endian::little);
+    BRAID_TRY(
+        for_each_member(column.name, [&](std::size_t i, std::int64_t bits, std::string_view text) {
+          validity[i / 8] |= static_cast<std::uint8_t>(1U << (i % 8));
+          if (is_text) {
+            texts[i] = text;
+          } else {
+            raw_bytes(&bits, 1).copy(&fixed[i * width], width);
+          }
+        }));
+    write_number(out_, static_cast<std::uint64_t>(is_text ? Encoding::kText : Encoding::kFixed));
+    write_section(out_, raw_bytes(validity.data(), column.has_gaps ? validity.size() : 0));
+    if (is_text) return write_text(count_, [&](std::size_t i) { return texts[i]; });
+    write_section(out_, fixed);
+    return Unit{};
+  }
+
   Status write_property(const Column& column) {
     if (is_sent_as_values(request_.table, column)) return write_each_value(column);
+    if (request_.table.label) return write_member(request_.table.label->columns[column.slot]);
     BRAID_ASSIGN(const Array* const array, block_.values(column.slot));
     if (array != nullptr && column.type == "VARCHAR") return write_strings(*array);
     const TypeId id =
@@ -215,7 +264,8 @@ class BlockWriter {
 }  // namespace
 
 bool is_sent_as_values(const Table& owner, const Column& column) {
-  if (owner.type == nullptr || column.role == Column::Role::kMember) return true;
+  if (owner.type == nullptr) return true;
+  if (column.role == Column::Role::kMember) return !owner.label->columns[column.slot].is_plain;
   return column.role == Column::Role::kValue &&
          (column.type == "JSON" || column.type == "BLOB" || column.type.ends_with("[]"));
 }

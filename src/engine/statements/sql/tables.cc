@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <set>
 #include <utility>
 
 #include "base/util/ascii.h"
@@ -49,8 +50,9 @@ Table graph_table(std::string name, const schema::RecordType& type, bool is_edge
 Table table_of_label(const LabelTable& rows) {
   Table made{.name = rows.name, .type = rows.type, .is_edge = rows.is_edge, .label = rows};
   std::vector<Column>& all = made.columns;
-  for (const auto& [name, type, has_instants] : rows.columns) {
-    const Column column{name.empty() ? "_" : name, has_instants ? "TIMESTAMP" : sql_type_of(type),
+  for (const LabelTable::Column& each : rows.columns) {
+    const Column column{each.name.empty() ? "_" : each.name,
+                        each.has_instants ? "TIMESTAMP" : sql_type_of(each.type),
                         Column::Role::kMember, all.size()};
     all.push_back(with_free_name(column, all));
   }
