@@ -13,6 +13,7 @@
 #include "storage/table/node_finder.h"
 #include "storage/table/plan_binder.h"
 #include "storage/table/row_hash.h"
+#include "storage/table/row_numbers.h"
 
 namespace braid::table {
 namespace {
@@ -109,27 +110,8 @@ bool may_hide_bound_nodes(const Image& image) {
          });
 }
 
-}  // namespace
-
-Status check_pieces_bind(const Image& image, const std::set<const schema::RecordType*>& loaded) {
-  const auto meets_hidden = [&](const schema::NodeKind& own, const schema::NodeKind& other) {
-    return loaded.contains(own.type) && image.may_hide(other.type->id);
-  };
-  const auto is_concerned = [&](const schema::Reference& each) {
-    return meets_hidden(*each.owner, *each.target) || meets_hidden(*each.target, *each.owner);
-  };
-  if (!image.is_restricted() ||
-      std::ranges::none_of(image.schema().bindings().references(), is_concerned))
-    return Unit{};
-  return Error(ErrorCode::resource_limit,
-               "this load has too many rows to connect their foreign keys under row rules")
-      .with("resource", "memory")
-      .with("remedy", "load fewer rows at a time, or as an actor without row rules");
-}
-
 Status bind_hidden_nodes(const Image& image, std::uint64_t hash_salt, const base::Poll& poll,
                          BuiltChanges& built) {
-  if (!may_hide_bound_nodes(image)) return Unit{};
   const Image& whole = image.whole();
   ChangedImage rows(whole, built.changes);
   NodeFinder finder(whole, {.seed = hash_salt, .poll = poll});
@@ -161,6 +143,32 @@ Status bind_hidden_nodes(const Image& image, std::uint64_t hash_salt, const base
   built.terms = {};
   insert_edges(whole.schema(), hash_salt, std::move(added), built.changes);
   return Unit{};
+}
+
+}  // namespace
+
+Status check_pieces_bind(const Image& image, const std::set<const schema::RecordType*>& loaded) {
+  const auto meets_hidden = [&](const schema::NodeKind& own, const schema::NodeKind& other) {
+    return loaded.contains(own.type) && image.may_hide(other.type->id);
+  };
+  const auto is_concerned = [&](const schema::Reference& each) {
+    return meets_hidden(*each.owner, *each.target) || meets_hidden(*each.target, *each.owner);
+  };
+  if (!image.is_restricted() ||
+      std::ranges::none_of(image.schema().bindings().references(), is_concerned))
+    return Unit{};
+  return Error(ErrorCode::resource_limit,
+               "this load has too many rows to connect their foreign keys under row rules")
+      .with("resource", "memory")
+      .with("remedy", "load fewer rows at a time, or as an actor without row rules");
+}
+
+Result<BuiltChanges> build_bound_changes(const RowSource& rows, const BuildOptions& options,
+                                         const Image& image, const base::Poll& poll) {
+  BRAID_ASSIGN(BuiltChanges built, build_changes(rows, options, image, poll));
+  if (may_hide_bound_nodes(image))
+    BRAID_TRY(bind_hidden_nodes(image, options.hash_salt, poll ? poll : go_on, built));
+  return built;
 }
 
 }  // namespace braid::table

@@ -4,7 +4,6 @@
 // Layer: table. Threads: pure functions.
 #pragma once
 
-#include <cstdint>
 #include <set>
 
 #include "base/util/poll.h"
@@ -14,14 +13,14 @@
 
 namespace braid::table {
 
-/// `resource_limit` if rows of these types need bind_hidden_nodes() for a foreign key, and so
+/// `resource_limit` if rows of these types need build_bound_changes() for a foreign key, and so
 /// cannot be loaded in pieces. The answer depends on no stored row.
 Status check_pieces_bind(const Image& image, const std::set<const schema::RecordType*>& loaded);
 
-/// Adds the edges between the nodes of `built` and hidden nodes, and does not count them. Errors:
-/// `key_conflict` if a hidden node has a loaded key; `denied` if a hidden edge would have to
-/// change.
-Status bind_hidden_nodes(const Image& image, std::uint64_t hash_salt, const base::Poll& poll,
-                         BuiltChanges& built);
+/// As build_changes(), and adds the edges between the loaded nodes and hidden ones without counting
+/// them. Further errors: `key_conflict` if a hidden node has a loaded key, and `denied` if a hidden
+/// edge would have to change.
+Result<BuiltChanges> build_bound_changes(const RowSource& rows, const BuildOptions& options,
+                                         const Image& image, const base::Poll& poll);
 
 }  // namespace braid::table

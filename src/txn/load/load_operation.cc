@@ -13,7 +13,6 @@
 #include "braid/caller.h"
 #include "storage/table/hidden_references.h"
 #include "storage/table/row_filter.h"
-#include "storage/table/row_numbers.h"
 #include "txn/commit/conditions.h"
 #include "txn/history/branches.h"
 #include "txn/history/topologies.h"
@@ -56,14 +55,6 @@ constexpr std::uint64_t kKeyBytes = 112;
 constexpr std::size_t kPieceRowsMin = 16'384;
 // More rows are built faster in pieces, however much memory there is.
 constexpr std::size_t kOnePieceRowsMax = 262'144;
-
-Result<table::BuiltChanges> build_at_once(const table::PackedRows& rows,
-                                          const table::BuildOptions& build,
-                                          const table::Image& image, const base::Poll& poll) {
-  BRAID_ASSIGN(table::BuiltChanges built, table::build_changes(rows, build, image, poll));
-  BRAID_TRY(table::bind_hidden_nodes(image, build.hash_salt, poll ? poll : table::go_on, built));
-  return built;
-}
 
 /// A load that has been read and parsed: prepared and committed as often as it takes.
 class LoadAttempts {
@@ -133,7 +124,7 @@ class LoadAttempts {
   /// Builds all rows at once, in memory.
   Result<table::BuiltChanges> build_in_memory(const table::Image& image) {
     BRAID_ASSIGN(const table::PackedRows all, rows_.all());
-    return build_at_once(all, build_, image, limits_.go_on);
+    return table::build_bound_changes(all, build_, image, limits_.go_on);
   }
 
   /// Adds what depends on the image: the tables of edges, and the edges of foreign keys.
@@ -327,7 +318,7 @@ class LoadAttempts {
                     grown = grown_, kept_alive = catalog_,
                     gaps = vector_gaps_](const table::Image& of) {
       Result<table::BuiltChanges> built =
-          build_at_once(*rows, build, of, [&budget] { return budget.poll(); });
+          table::build_bound_changes(*rows, build, of, [&budget] { return budget.poll(); });
       if (built) built->footprint.add(reads);
       if (built) built->counts.vector_gaps = gaps;
       if (built && !built->changes.empty())

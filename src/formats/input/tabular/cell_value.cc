@@ -13,7 +13,6 @@
 #include "base/util/utf8.h"
 #include "base/value/convert.h"
 #include "base/value/document_text.h"
-#include "base/value/float_list.h"
 #include "base/value/number.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
@@ -510,14 +509,9 @@ class CellConverter {
       if (type.kind == ScalarKind::f32) return store_sequence(std::move(members), type, out);
       return from_sequence(std::move(members), type, out);
     }
-    // The elements are visited only to find a number that loses digits, for the one warning.
-    if (const auto floats = columnar::floats_of(value);
-        floats && type.shape == Shape::vector && !has_type_mark(type, kNullElementsMark) &&
-        (floats->layout() == columnar::FloatSpan::Layout::kSingles ||
-         context_.warnings.has("float_precision", column_.name))) {
-      if (auto vector = columnar::stored_as(value, type))
-        return store_checked(*std::move(vector), type, out);
-    }
+    const bool is_warned = context_.warnings.has("float_precision", column_.name);
+    if (auto vector = packed_vector(value, type, /*may_round=*/is_warned))
+      return store_checked(*std::move(vector), type, out);
     const auto* const members = value.as<Value::List>();
     if (members == nullptr) return store_checked(value, type, out);
     if (type.shape == Shape::list && is_float(type.kind) && has_only(type.kind, *members))

@@ -10,6 +10,7 @@
 #include "base/util/utf8.h"
 #include "base/value/document_text.h"
 #include "base/value/float_list.h"
+#include "base/value/number.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 #include "formats/input/document_reader.h"
@@ -58,6 +59,15 @@ bool has_non_finite(const Value& value) {
   const auto* const object = value.as<Value::Object>();
   const Value::List* const items = object != nullptr ? &object->values : value.as<Value::List>();
   return items != nullptr && std::ranges::any_of(*items, has_non_finite);
+}
+
+std::optional<Value> packed_vector(const Value& value, const columnar::PropertyType& type,
+                                   bool may_round) {
+  const auto floats = columnar::floats_of(value);
+  if (!floats || type.shape != columnar::Shape::vector ||
+      (!may_round && floats->layout() != columnar::FloatSpan::Layout::kSingles))
+    return std::nullopt;
+  return columnar::stored_as(value, type);
 }
 
 bool has_only(columnar::ScalarKind kind, const Value::List& list) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -21,6 +22,9 @@ std::string_view cell_id(const Cell& cell, std::string& buffer);
 Status read_extended_cell(Cell& cell);
 /// Whether the value has NaN or an infinity, at any depth.
 bool has_non_finite(const Value& value);
+/// The Vector of a packed list of floats, if the type is one and the numbers fit.
+std::optional<Value> packed_vector(const Value& value, const columnar::PropertyType& type,
+                                   bool may_round);
 /// Whether all elements are values of this kind. Null is none.
 bool has_only(columnar::ScalarKind kind, const Value::List& list);
 /// At most 80 characters, without control characters.
