@@ -215,7 +215,8 @@ class ForeignKeys(Shop):
 class RowRules(Shop):
     def test_a_load_connects_hidden_rows_and_does_not_count_them(self):
         self.graph.execute("CREATE (:Order {id: 14, customer_id: 4, total: 99})")
-        self.graph.close()
+        FolderCase.cli(self, "backup", self.path, "backup")
+        FolderCase.cli(self, "restore", "backup", "served")
         self.file("policy.yaml", json.dumps({
             "version": 1,
             "rules": [{"id": "all", "allow": {"actors": "*",
@@ -223,15 +224,16 @@ class RowRules(Shop):
             "row_rules": [{"actors": {"actor": "bob"}, "type": "Order", "where": "row.total < 50"},
                           {"actors": {"actor": "bob"}, "type": "Customer", "where": "row.id > 1"}]}))
         made = FolderCase.cli(self, "identity", "add-token", "ids.yaml", "--actor", "bob", "--json")
-        server = self.serve(self.path, "--identities", "ids.yaml", "--policy", "policy.yaml")
+        server = self.serve("served", "--identities", "ids.yaml", "--policy", "policy.yaml")
         with braid.open(server.url, token=json.loads(made)["token"]) as bob:
             customer = bob.load(self.file("more.csv", "id,name\n4,Dan\n"), "Customer")
             order = bob.load(self.file("later.csv", "id,customer_id,total\n15,1,5\n"), "Order")
             self.assertEqual((customer.edges_inserted, order.edges_inserted), (0, 0))
             self.assertEqual(self.rows(EDGES, bob), [(12, 2), (13, 2)])
         server.stop()
-        self.graph = braid.connect(self.path)
-        self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2), (14, 4), (15, 1)])
+        with braid.connect(self.folder / "served") as whole:
+            self.assertEqual(self.rows(EDGES, whole), [(11, 1), (12, 2), (13, 2), (14, 4), (15, 1)])
+            self.assertEqual(whole.command("verify")["findings"], [])
 
 
 class TypedRowRules(RowRules):
