@@ -94,7 +94,7 @@ TEST(PackStream, SizesTakeTheirShortestForm) {
 }
 
 TEST(PackStream, NarrowNumbersAreWidened) {
-  EXPECT_EQ(packed(Value::Vector{0.1F}), bytes("91 C1 3FB999999999999A"));
+  EXPECT_EQ(packed(Value::Vector{0.1F}), bytes("91 C1 3FB99999A0000000"));
   EXPECT_EQ(packed(0xFFFFFFFFU), bytes("CB 00000000FFFFFFFF"));
 }
 
@@ -143,7 +143,7 @@ TEST(PackStream, VectorIsReadAsAList) {
   EXPECT_EQ(*unpacked(bytes("B2 56 CC01 C9 CC04 FFFE 0100")),
             Value(Value::List{integer(-2), integer(256)}));
   EXPECT_EQ(*unpacked(bytes("B2 56 CC01 C6 CC08 3DCCCCCD BF800000")),
-            Value(Value::List{0.1, -1.0}));
+            Value(Value::List{double{0.1F}, -1.0}));
   EXPECT_EQ(unpacked(bytes("B2 56 CC01 C8 CC00"), kFive).error().code(), ErrorCode::parse_error);
 }
 

@@ -2,8 +2,6 @@
 #include "storage/table/embedded_vectors.h"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <cmath>
 #include <iterator>
 #include <limits>
@@ -14,6 +12,7 @@
 #include "base/util/references.h"
 #include "base/util/warnings.h"
 #include "base/value/document.h"
+#include "base/value/float_list.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/schemaless.h"
 #include "storage/schema/vector_models.h"
@@ -22,15 +21,6 @@
 
 namespace braid::table {
 namespace {
-
-/// The number that the float prints as, which is what Cypher reads from a typed vector.
-double as_printed(float number) {
-  std::array<char, 32> text{};
-  const char* const end = std::to_chars(text.data(), text.data() + text.size(), number).ptr;
-  double read = 0;
-  std::from_chars(text.data(), end, read);
-  return read;
-}
 
 const Value& no_value() {
   static const Value kNull;
@@ -303,6 +293,11 @@ const std::string* embeddable_text(const Value& value) {
 
 Value::Vector floats_in(const Value& value) {
   if (const auto* const vector = value.as<Value::Vector>()) return *vector;
+  if (const auto floats = columnar::floats_of(value)) {
+    Value::Vector singles = floats->singles();
+    if (!columnar::FloatSpan(std::span<const float>(singles)).is_finite()) singles.clear();
+    return singles;
+  }
   const auto* const list = value.as<Value::List>();
   if (list == nullptr) return {};
   Value::Vector floats;
@@ -327,11 +322,7 @@ Result<Value> embedded_vector(const schema::NodeType& type, const schema::Embed&
   BRAID_ASSIGN(Value::Vector vector, vectors.vector_of(*characters, embed.model, embed.dimensions));
   if (vector.empty()) return Value();
   if (!type.is_schemaless) return Value(std::move(vector));
-  vectors.count_bytes(vector.size() * (sizeof(Value) - sizeof(float)));
-  Value::List numbers;
-  numbers.reserve(vector.size());
-  for (const float number : vector) numbers.emplace_back(as_printed(number));
-  return Value(std::move(numbers));
+  return columnar::float_list(columnar::FloatSpan(std::span<const float>(vector)));
 }
 
 Error with_refused_row(const Error& error, const schema::NodeType& type, const schema::Embed& embed,

@@ -31,8 +31,6 @@ class VectorSource {
   /// Empty if the vector is not available.
   virtual Result<Value::Vector> vector_of(std::string_view text, std::string_view model,
                                           std::size_t dimensions) = 0;
-  /// Counts the memory that a vector takes in a row beyond its floats.
-  virtual void count_bytes(std::uint64_t /*bytes*/) {}
   /// The model that vector_of() uses if it is given none. Empty if that is unknown.
   virtual std::string default_model() const { return {}; }
   /// WriteOptions::given_vectors.

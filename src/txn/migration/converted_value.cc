@@ -60,7 +60,11 @@ std::optional<ConvertedValue> convert_value(const Value& value,
     for (const Value& element : *list) {
       std::optional<ConvertedValue> one = convert_scalar(element, type.kind);
       if (!one) return std::nullopt;
-      is_exact = is_exact && one->is_exact;
+      // Cypher reads the element of a Vector by a cast. Its printed number loses no digit either.
+      const auto* const single = one->value.as<float>();
+      const bool is_cast = type.shape == columnar::Shape::vector && single != nullptr &&
+                           columnar::same_value(double{*single}, element);
+      is_exact = is_exact && (one->is_exact || is_cast);
       elements.push_back(std::move(one->value));
     }
     if (auto stored = columnar::stored_as(std::move(elements), type))

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Long lists of floats are stored packed, and behave as any other list."""
 
+import base64
 import json
 import math
 import random
@@ -136,6 +137,24 @@ class Schemaless(FolderCase):
                       numbers[:3], numbers[:300].reshape(2, 150), numbers.astype("f2"),
                       np.ma.masked_less(numbers, 0)):
             self.assertEqual(self.graph.query("RETURN $v", {"v": array}).column(), [array.tolist()])
+
+
+class LongTexts(FolderCase):
+    def test_texts_around_the_size_that_is_read_in_place_come_back_whole(self):
+        chance = random.Random(1)
+        texts = ["common/" * chance.choice([0, 1, 30]) + base64.b85encode(
+            chance.randbytes(chance.choice([0, 90, 110, 2000, 20000]))).decode() for _ in range(400)]
+        texts.sort()  # so that pages have a prefix
+        for name, schema in ("loose", None), ("typed", "node Doc { id: I64 @key  text: String? }"):
+            with braid.init(self.folder / name, schema) as graph:
+                graph.execute("UNWIND range(0, 399) AS i CREATE (:Doc {id: 1000 + i, text: $t[i]})",
+                              {"t": texts})
+                graph.command("optimize")
+                for key in chance.sample(range(400), 40):
+                    found = graph.query("MATCH (d:Doc {id: $id}) RETURN d.text", {"id": 1000 + key})
+                    self.assertEqual(found.column(), [texts[key]])
+                found = graph.query("MATCH (d:Doc) RETURN d.text ORDER BY d.id")
+                self.assertEqual(found.column(), texts)
 
 
 class Typed(Schemaless):

@@ -31,7 +31,7 @@ VALUES = [
 ITEM = {"n": 1, "big": -2**63, "huge": 2**64 - 1, "small": 2**32 - 1, "real": 2.0, "single": 4.1,
         "flag": False, "text": "é", "day": dt.date(1900, 2, 28),
         "moment": dt.datetime(2024, 3, 5, 1, 2, 3, 4000, dt.UTC), "tags": ["a", ""],
-        "vec": [0.1, 2.0], "doc": {"a": [1, None]}, "data": b"\0\xff"}
+        "vec": [0.10000000149011612, 2.0], "doc": {"a": [1, None]}, "data": b"\0\xff"}
 SET_AGE = "MATCH (p:Person {name: $name}) SET p.age = $age RETURN p.age"
 AGES = "MATCH (p:Person) RETURN p.age ORDER BY p.name"
 

@@ -112,7 +112,7 @@ class SearchIndexes(FolderCase):
             self.assertEqual(graph.query(
                 "MATCH (a)-[r]->() RETURN a.v, vector.similarity.cosine(a.v, r.v), "
                 "vector.similarity.euclidean(r.v, [0, 1]), vector.similarity.cosine(null, a.v)")[0],
-                ([0.1, 0], 0.5, 0.5, None))
+                ([0.10000000149011612, 0], 0.5, 0.5, None))
             write = ("MATCH (a) CALL db.create.setVectorProperty(a, 'v', $v) "
                      "YIELD node RETURN node.v")
             self.assertEqual(graph.mutate(write, {"v": [3, 4]}).rows.scalar(), [3, 4])

@@ -12,7 +12,7 @@ from python_case import FolderCase
 
 RESULTS = {
     "vector('[1, 2.9, -128]', 3, INT8)": [1, 2, -128],
-    "vector([16777217, 0.1], 2, FLOAT32)": [16777216.0, 0.1],
+    "vector([16777217, 0.1], 2, FLOAT32)": [16777216.0, 0.10000000149011612],
     "[vector_norm([3, -4], EUCLIDEAN), vector_norm([3, -4], MANHATTAN)]": [5.0, 7.0],
     "[vector_distance([1, 0], [0, 2], COSINE), vector_distance([1, 2], [1, 3], DOT)]": [1.0, -7.0],
     "[vector_distance([1, 2], [1, 4], HAMMING), vector_dimension_count([7])]": [1.0, 1],

@@ -19,7 +19,7 @@ VALUES = {
     "F32": [0.1, 2.0, 3.0, 4.0],
     "Blob": [b"a", b"b", b"c", b"\xff"],
     "[Date]": [[dt.date(2024, month, 1)] for month in (1, 2, 3, 4)],
-    "Vector(2)": [[1.0, number] for number in (0.1, 2.0, 3.0, 4.0)],
+    "Vector(2)": [[1.0, number] for number in (0.10000000149011612, 2.0, 3.0, 4.0)],
     "Json": [{"$date": "x"}, {"n": 2.0}, [3.0], {"$date": "2024-01-01"}],
     "String": ["2024-01-01", "base64:YQ==", "3.0", "NaN"],
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Vector indexes that compute their vectors."""
 
+import array
 import unittest
 
 from endpoint_case import EndpointCase, vector_of
@@ -52,7 +53,7 @@ class Index(EndpointCase):
     def test_lists_of_numbers_count_against_the_memory_limit(self):
         self.cypher(index(SETTINGS.replace("4", "4096")))
         self.refused("resource_limit", "mutate --memory 8M -e",
-                     "UNWIND range(1, 100) AS i CREATE (:Doc {text: toString(i)})")
+                     "UNWIND range(1, 400) AS i CREATE (:Doc {text: toString(i)})")
         self.assertEqual(self.sent(), [])
 
     @extended
@@ -62,7 +63,7 @@ class Index(EndpointCase):
         self.load_without_vectors(*rows[:2])
         self.braid("branch create side")
         self.load(rows, "side", "merge")
-        self.cypher("MATCH (d:Doc {text: '0'}) SET d.text = 'new'")
+        self.load([{"type": "Doc", "id": "0", "data": {"text": "new"}}], "main", "merge")
         self.merge("side")
         self.assertCountEqual(self.query("MATCH (d:Doc) RETURN DISTINCT d.text, d.v"),
                               [(text, vector_of(text)) for text in ("0", "1", "2", "new")])
@@ -124,7 +125,7 @@ class Index(EndpointCase):
         self.script.append((200, {"data": [{"embedding": numbers}]}))
         self.cypher("CREATE (:Doc {text: 'x'})")
         before = self.stored()
-        self.assertEqual(before, {"x": [0.1, -0.25, 1e-7, 0.3]})
+        self.assertEqual(before, {"x": array.array("f", numbers).tolist()})
         proposal = self.braid("schema propose")
         self.assertIn("v: Vector(4)?", proposal)
         self.apply(proposal, "--convert")

@@ -40,7 +40,6 @@ class VectorTable final : public table::VectorSource {
   void begin_pass();
   Result<Value::Vector> vector_of(std::string_view text, std::string_view model,
                                   std::size_t dimensions) override;
-  void count_bytes(std::uint64_t bytes) override { pass_bytes_ += bytes; }
   /// For the text of a search. After a miss the search finds arbitrary rows, so vector_of() records
   /// no further miss in this pass. `bad_request` for an empty text.
   Result<Value::Vector> search_vector_of(std::string_view text, std::string_view model,
