@@ -9,12 +9,12 @@ import struct
 import unittest
 
 import braid
-from python_case import FolderCase
 import data_tools
+from python_case import FolderCase
 
 data_tools.restart()
 
-import numpy as np
+import numpy as np  # noqa: E402
 
 SIZE = 301  # not a multiple of the kernel's width
 ALL = "MATCH (d:Doc) RETURN d.id, d.v ORDER BY d.id"
@@ -142,8 +142,9 @@ class Schemaless(FolderCase):
 class LongTexts(FolderCase):
     def test_texts_around_the_size_that_is_read_in_place_come_back_whole(self):
         chance = random.Random(1)
-        texts = ["common/" * chance.choice([0, 1, 30]) + base64.b85encode(
-            chance.randbytes(chance.choice([0, 90, 110, 2000, 20000]))).decode() for _ in range(400)]
+        sizes = chance.choices([0, 90, 110, 2000, 20000], k=400)
+        texts = ["common/" * chance.choice([0, 1, 30])
+                 + base64.b85encode(chance.randbytes(size)).decode() for size in sizes]
         texts.sort()  # so that pages have a prefix
         for name, schema in ("loose", None), ("typed", "node Doc { id: I64 @key  text: String? }"):
             with braid.init(self.folder / name, schema) as graph:

@@ -221,8 +221,9 @@ class RowRules(Shop):
             "version": 1,
             "rules": [{"id": "all", "allow": {"actors": "*",
                                               "actions": ["*"]}}],
-            "row_rules": [{"actors": {"actor": "bob"}, "type": "Order", "where": "row.total < 50"},
-                          {"actors": {"actor": "bob"}, "type": "Customer", "where": "row.id > 1"}]}))
+            "row_rules": [
+                {"actors": {"actor": "bob"}, "type": "Order", "where": "row.total < 50"},
+                {"actors": {"actor": "bob"}, "type": "Customer", "where": "row.id > 1"}]}))
         made = FolderCase.cli(self, "identity", "add-token", "ids.yaml", "--actor", "bob", "--json")
         server = self.serve("served", "--identities", "ids.yaml", "--policy", "policy.yaml")
         with braid.open(server.url, token=json.loads(made)["token"]) as bob:
