@@ -69,7 +69,7 @@ LabelTable::Column column_of(const std::string& name, const index::Population::S
   for (const auto& [shape, count] : shapes) {
     Value::List elements;
     for (const ValueKind kind : shape.element_kinds()) elements.push_back(example_of(kind));
-    choice.add(shape.kind == kList ? Value(std::move(elements)) : example_of(shape.kind));
+    choice.add(shape.kind == kList ? Value(elements) : example_of(shape.kind));
     rows -= count;
   }
   LabelTable::Column out{.name = name, .type = choice.type(), .has_gaps = rows > 0};

@@ -156,7 +156,8 @@ Status Population::add(ShapeReader& reader, table::RowNumber row, std::int64_t r
   for (const auto& [name, shape] : *own) {
     auto property = properties.find(name);
     if (property == properties.end()) property = properties.emplace(name, Shapes()).first;
-    if ((property->second[shape] += rows) == 0) property->second.erase(shape);  // I10
+    property->second[shape] += rows;
+    if (property->second[shape] == 0) property->second.erase(shape);  // I10
     if (property->second.empty()) properties.erase(property);
   }
   return Unit{};

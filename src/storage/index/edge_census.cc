@@ -261,7 +261,8 @@ class EdgeCounter {
       const auto at = out_.starts.try_emplace({labels, degree.type}).first;
       at->second.with_several += degree.outgoing > 1 ? sign : 0;
       at->second.incoming += sign * degree.incoming;
-      if ((at->second.nodes += sign) == 0) out_.starts.erase(at);  // I10
+      at->second.nodes += sign;
+      if (at->second.nodes == 0) out_.starts.erase(at);  // I10
     }
   }
 

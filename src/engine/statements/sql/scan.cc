@@ -199,7 +199,8 @@ class ScanOpener {
     for (const index::Lookup& lookup : lookups) {
       BRAID_ASSIGN(const std::uint64_t count,
                    index::estimate(sources_.image, lookup, sources_.indexes));
-      if ((matches += count) > limit) return false;
+      matches += count;
+      if (matches > limit) return false;
     }
     return true;
   }

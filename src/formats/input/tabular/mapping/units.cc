@@ -71,7 +71,7 @@ schema::NamedList Units::additions() const {
   schema::NamedList all;
   for (std::size_t i = 0; i < sorted.size();) {
     schema::NamedDeclaration joined = sorted[i];
-    while (++i < sorted.size() && sorted[i].name == joined.name)
+    for (++i; i < sorted.size() && sorted[i].name == joined.name; ++i)
       joined.clauses.push_back(sorted[i].clauses.front());
     all.push_back(std::move(joined));
   }
