@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Long lists of floats are stored packed, and behave as any other list."""
+# ruff: noqa: E402, I001
 
 import base64
 import json
@@ -9,12 +10,12 @@ import struct
 import unittest
 
 import braid
-import data_tools
 from python_case import FolderCase
+import data_tools
 
 data_tools.restart()
 
-import numpy as np  # noqa: E402
+import numpy as np
 
 SIZE = 301  # not a multiple of the kernel's width
 ALL = "MATCH (d:Doc) RETURN d.id, d.v ORDER BY d.id"
