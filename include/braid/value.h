@@ -71,6 +71,8 @@ class Value {
     kPath = 9,  ///< `nodes` and `edges`
     /// The variant holds text such as `SRID=7203;POINT (1 2)`. This number is stored.
     kPoint = 10,
+    /// It stands for a large value inside Braid (base/value/large_value.h). No result has it.
+    kReference = 11,
   };
 
   Value() = default;

@@ -24,6 +24,8 @@
 #include "query/datum/convert.h"
 #include "base/value/float_list.h"
 #include <memory>
+#include "base/value/fields.h"
+#include "base/value/value_codec.h"
 
 namespace braid::python {
 
@@ -258,8 +260,32 @@ struct ToPython {
   }
   py::object operator()(const Value::Object& object, std::size_t first = 0) const {
     py::dict members;
-    for (std::size_t i = first; i < object.names.size(); ++i)
-      members[py::str(object.names[i])] = to_python(object.values[i]);
+    for (std::size_t i = first; i < object.names.size(); ++i) {
+      const bool is_second_version = i > first && object.names[i - 1] == "before";
+      members[py::str(object.names[i])] =
+          is_second_version ? later_version(object.values[i], object.values[i - 1], members["before"])
+                            : to_python(object.values[i]);
+    }
+    return members;
+  }
+
+  /// Converts the properties of a row after a change. A vector that it had before is a copy of that
+  /// list in `made`, so the two share their floats.
+  static py::object later_version(const Value& later, const Value& earlier, const py::object& made) {
+    const auto* const is = later.as<Value::Object>();
+    const auto* const was = earlier.as<Value::Object>();
+    if (is == nullptr || was == nullptr || later.tag() != Value::Tag::kNone || !PyDict_Check(made.ptr()))
+      return to_python(later);
+    py::dict members;
+    for (std::size_t i = 0; i < is->names.size(); ++i) {
+      const Value& value = is->values[i];
+      const py::str name(is->names[i]);
+      const bool is_vector = value.packed() != nullptr || value.is<Value::Vector>();
+      const Value* const twin = is_vector ? columnar::find_field(*was, is->names[i]) : nullptr;
+      members[name] = twin != nullptr && columnar::same_value(*twin, value)
+                          ? checked(PySequence_List(py::object(made[name]).ptr()))
+                          : to_python(value);
+    }
     return members;
   }
 };

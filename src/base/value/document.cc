@@ -13,6 +13,7 @@
 
 #include "base/util/assert.h"
 #include "base/value/document_text.h"
+#include "base/value/large_value.h"
 #include "base/value/value_codec.h"
 
 namespace braid::columnar {
@@ -34,6 +35,7 @@ enum class Marker : std::uint8_t {
   kObject = 11,
   kSingles = 12,
   kDoubles = 13,
+  kReference = 14,
 };
 /// The marker of a temporal string or a point is this number plus its Value::Tag.
 constexpr std::uint8_t kTemporalMarkerBase = 16;
@@ -117,6 +119,7 @@ class DocumentCheck {
  public:
   Status check(const Value& value, std::size_t depth) {
     BRAID_TRY(count(sizeof(std::uint64_t)));
+    if (is_reference(value) && depth == 1) return Unit{};
     const auto* text = value.as<std::string>();
     if (value.tag() != Value::Tag::kNone && (text == nullptr || !is_text_tag(value.tag()))) {
       return not_a_document("a node, edge or path");
@@ -201,6 +204,7 @@ std::size_t with_length(std::size_t size) { return varint_size(size) + size; }
 /// The size of what put_document() writes. Nothing for a value that contains a list that is not
 /// packed, or an object within an object, whose elements would be visited again at each level.
 std::optional<std::size_t> flat_size(const Value& value, Packing packing, bool is_member = false) {
+  if (is_reference(value)) return std::nullopt;
   if (const auto* text = value.as<std::string>()) return 1 + text->size();
   if (const auto* integer = value.as<std::int64_t>()) return signed_size(*integer);
   if (value.is<double>()) return 1 + sizeof(double);
@@ -252,7 +256,12 @@ void put_floats(base::ByteWriter& writer, const FloatSpan& floats, Packing packi
 }
 
 void put_document(base::ByteWriter& writer, const Value& value, Packing packing) {
-  if (const auto* text = value.as<std::string>()) {
+  if (is_reference(value)) {
+    // The place of a reference in memory means nothing elsewhere.
+    const auto* const decoded = value.as<std::string>();
+    put_marker(writer, Marker::kReference);
+    writer.raw(decoded != nullptr ? *decoded : reference_in(value).identity);
+  } else if (const auto* text = value.as<std::string>()) {
     const auto temporal =
         static_cast<std::uint8_t>(kTemporalMarkerBase + static_cast<int>(value.tag()));
     writer.u8(is_text_tag(value.tag()) ? temporal : static_cast<std::uint8_t>(Marker::kString));
@@ -337,6 +346,9 @@ std::optional<Value> decode_at(const DocumentView& view, Packing packing, std::s
     case kDateTime: return Value(DateTime{view.integer});
     case kList:
     case kObject: return decode_children(view, packing, depth);
+    case kReference:
+      if (depth > 1) break;
+      return Value::tagged(Value::Tag::kReference, std::string(view.bytes));
     case kCorrupt: break;
   }
   return std::nullopt;
@@ -421,7 +433,10 @@ std::string_view plain_encoding(std::string_view bytes, std::string& scratch) {
 
 bool same_document(std::string_view left, std::string_view right) {
   if (left == right) return true;
-  if (!has_packed_list(left) && !has_packed_list(right)) return false;
+  const auto has_other_forms = [](std::string_view bytes) {
+    return has_packed_list(bytes) || view_document(bytes).kind == DocumentView::Kind::kReference;
+  };
+  if (!has_other_forms(left) && !has_other_forms(right)) return false;
   const Result<Value> one = decode_document(left);
   const Result<Value> other = decode_document(right);
   return one && other && same_value(*one, *other);
@@ -470,6 +485,7 @@ void append_member(base::ByteWriter& out, std::string_view name, const DocumentV
     case kList:
       return put_bytes(value.packing ? marker_of(*value.packing) : Marker::kList, value.bytes);
     case kObject: return put_bytes(Marker::kObject, value.bytes);
+    case kReference: return put_bytes(Marker::kReference, value.bytes);
     case kTemporal:
       return put_bytes(static_cast<Marker>(kTemporalMarkerBase + static_cast<int>(value.tag)),
                        value.bytes);
@@ -503,6 +519,8 @@ DocumentView view_document(std::string_view bytes) {
     case Marker::kObject: return {.kind = kObject, .bytes = bytes};
     case Marker::kSingles: return view_packed(bytes, FloatSpan::Layout::kSingles);
     case Marker::kDoubles: return view_packed(bytes, FloatSpan::Layout::kDoubles);
+    case Marker::kReference:
+      return {.kind = parse_reference(bytes) ? kReference : kCorrupt, .bytes = bytes};
     case Marker::kNull: view = {.kind = kNull}; break;
     case Marker::kFalse: view = {.kind = kBool, .integer = 0}; break;
     case Marker::kTrue: view = {.kind = kBool, .integer = 1}; break;

@@ -57,17 +57,18 @@ bool same_document(std::string_view left, std::string_view right);
 struct DocumentView {
   enum class Kind : std::uint8_t {
     kNull,
-    kBool,      ///< `integer` is 0 or 1
-    kInteger,   ///< `integer`
-    kUnsigned,  ///< `integer` holds the bits of a U64 above the range of I64
-    kFloat,     ///< `real`
-    kString,    ///< `bytes`
-    kBlob,      ///< `bytes`
-    kDate,      ///< `integer` days
-    kDateTime,  ///< `integer` milliseconds
-    kTemporal,  ///< also a point: `tag`, and the canonical text in `bytes`
-    kList,      ///< use floats_in(), for_each_element() or decode_document()
-    kObject,    ///< use find_member(), for_each_member() or decode_document()
+    kBool,       ///< `integer` is 0 or 1
+    kInteger,    ///< `integer`
+    kUnsigned,   ///< `integer` holds the bits of a U64 above the range of I64
+    kFloat,      ///< `real`
+    kString,     ///< `bytes`
+    kBlob,       ///< `bytes`
+    kDate,       ///< `integer` days
+    kDateTime,   ///< `integer` milliseconds
+    kTemporal,   ///< also a point: `tag`, and the canonical text in `bytes`
+    kList,       ///< use floats_in(), for_each_element() or decode_document()
+    kObject,     ///< use find_member(), for_each_member() or decode_document()
+    kReference,  ///< only in a fragment: `bytes`, for parse_reference() of large_value.h
     kCorrupt,
   };
   Kind kind = Kind::kCorrupt;

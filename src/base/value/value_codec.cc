@@ -12,6 +12,7 @@
 #include "base/util/assert.h"
 #include "base/util/quoting.h"
 #include "base/value/document.h"
+#include "base/value/large_value.h"
 
 namespace braid::columnar {
 namespace {
@@ -261,6 +262,7 @@ Status check_value(const PropertyType& type, const Value& value) {
     if (type.nullable) return Unit{};
     return mismatch(type, "null");
   }
+  if (is_reference(value) && value.is<Blob>()) return Unit{};  // it was checked when it was stored
   switch (type.shape) {
     case Shape::scalar: return check_scalar(type, value);
     case Shape::list: return check_list(type, value);
@@ -288,6 +290,8 @@ Status check_value(const PropertyType& type, const Value& value) {
 }
 
 bool same_value(const Value& left, const Value& right) {
+  if (is_reference(left)) return stands_for(left, right);
+  if (is_reference(right)) return stands_for(right, left);
   if (left.is<Value::List>() != right.is<Value::List>() || left.tag() != right.tag()) return false;
   if (const auto floats = floats_of(left), others = floats_of(right); floats && others)
     return same_floats(*floats, *others);

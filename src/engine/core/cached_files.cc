@@ -70,8 +70,8 @@ class NeededFiles {
 
   Status add_chunks() {
     BRAID_ASSIGN(const auto blobs, maintenance::blob_chunks(directory_, *root_));
-    BRAID_ASSIGN(const auto values, maintenance::value_chunks(store_.env.files, directory_, *root_,
-                                                              root_->layers->all()));
+    BRAID_ASSIGN(const auto values,
+                 maintenance::value_chunks(store_.env.files, directory_, root_->layers->all()));
     add(blobs);
     add(values);
     return Unit{};

@@ -224,7 +224,8 @@ Status WriteRun::find_by_identity() {
     return row ? offer({known->first, {&*row}}) : Unit{};
   }
   ++context_.counters().keys_looked_up;
-  BRAID_ASSIGN(const auto stored, context_.source.image.row(type_.id, *id));
+  BRAID_ASSIGN(const auto stored,
+               context_.source.image.row(type_.id, *id, table::Reading::kReferences));
   if (stored) candidates_.push_back({*id, {&stored->row}});
   return evaluate_candidates();  // while the row exists
 }
@@ -330,7 +331,8 @@ Status WriteRun::change_rows() {
   for (std::size_t i = 0; i < ids_.size(); ++i) {
     BRAID_TRY(context_.budget.step());
     if (!use.cells.empty()) builder_.uses().add(type_.id, ids_[i], use);
-    BRAID_TRY(builder_.update(type_.id, ids_[i], assigned_[i]));
+    BRAID_TRY(
+        builder_.update(type_.id, ids_[i], assigned_[i], nullptr, table::Reading::kReferences));
   }
   return Unit{};
 }

@@ -8,6 +8,7 @@
 
 #include "base/env/hard_link.h"
 #include "storage/fragments/fragment_store.h"
+#include "storage/table/value_file.h"
 
 namespace braid::fragments {
 namespace {
@@ -34,8 +35,9 @@ Result<table::Pin> FragmentStore::adopt(const Ulid& operation, std::size_t ordin
                                         const table::Pin& source,
                                         const std::shared_ptr<const schema::RecordType>& type,
                                         bool is_edge) {
-  BRAID_TRY(check_whole(source));  // damage must not spread to another branch
+  // Damage must not spread to another branch. The value files are shared, and not copied.
   BRAID_ASSIGN(const auto rows, fragment(source, type, is_edge));
+  BRAID_TRY(rows->value_files().empty() ? check_whole(source) : check_own_bytes(source));
   BRAID_ASSIGN(const auto mapped, map(source));
   table::Pin pin = source;
   pin.object = fmt::format("{}-{}.arrow", operation.to_string(), ordinal);

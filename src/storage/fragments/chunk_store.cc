@@ -7,6 +7,7 @@
 #include "base/env/caching_file_system.h"
 #include "base/util/assert.h"
 #include "base/util/coding.h"
+#include "storage/table/value_file.h"
 
 namespace braid::fragments {
 namespace {
@@ -62,10 +63,10 @@ Status ChunkStore::read(const table::BlobManifest& manifest, std::uint64_t offse
                         std::uint64_t length, const Sink& sink) const {
   std::string chunk;
   while (offset < manifest.size_bytes && length > 0) {
-    const std::size_t skipped = offset % kBlobChunkBytes;
-    const base::Digest& digest = manifest.chunks[offset / kBlobChunkBytes];
+    const std::size_t skipped = offset % manifest.chunk_bytes;
+    const base::Digest& digest = manifest.chunks[offset / manifest.chunk_bytes];
     const std::string path = path_of(base::hex_of(digest));
-    chunk.resize(std::min(kBlobChunkBytes, manifest.size_bytes - (offset - skipped)));
+    chunk.resize(std::min(manifest.chunk_bytes, manifest.size_bytes - (offset - skipped)));
     const auto read_whole = [&]() -> Status {
       BRAID_TRY(read_file(path, chunk));
       if (base::sha256(chunk) != digest) return bad_chunk(path, "damaged");  // G32
@@ -87,7 +88,8 @@ Status ChunkStore::read(const table::BlobManifest& manifest, std::uint64_t offse
 }
 
 Status ChunkStore::unless_lost(const Status& failure, const table::BlobManifest& manifest) const {
-  if (!report_lost_ || failure.error().code() != ErrorCode::corrupt) return failure;
+  const bool is_blob = manifest.chunk_bytes == kBlobChunkBytes;
+  if (!report_lost_ || !is_blob || failure.error().code() != ErrorCode::corrupt) return failure;
   report_lost_(manifest.digest);
   return Unit{};
 }
@@ -102,6 +104,37 @@ Result<std::string> ChunkStore::read_all(const table::BlobManifest& manifest) co
   if (whole) return bytes;
   BRAID_TRY(unless_lost(whole, manifest));
   return std::string();
+}
+
+Result<std::shared_ptr<const table::ValueFile>> ChunkStore::open_values(
+    const table::ValueFileName& name) const {
+  const env::ExpectedFile expected{path_of(base::hex_of(name.digest)), name.size_bytes,
+                                   name.digest};
+  auto mapped = env::map_partly(files_, expected.path, &expected);
+  if (mapped) return table::ValueFile::open(*std::move(mapped), name, expected.path);
+  if (mapped.error().code() != ErrorCode::not_found) return mapped.error();
+  return Error(ErrorCode::corrupt, "a value file is missing")
+      .with("file", expected.path)
+      .with("remedy", "restore the file from a backup");
+}
+
+Result<std::shared_ptr<const table::ValueFile>> ChunkStore::shared_values(
+    const table::ValueFileName& name) const {
+  constexpr std::size_t kOpenFilesMax = 256;
+  {
+    const env::Lock lock(values_mutex_);
+    if (const auto found = values_.find(name); found != values_.end()) return found->second;
+  }
+  BRAID_ASSIGN(auto opened, open_values(name));
+  const env::Lock lock(values_mutex_);
+  if (values_.size() >= kOpenFilesMax) values_.clear();
+  return values_.emplace(name, std::move(opened)).first->second;
+}
+
+Result<bool> ChunkStore::has_files() const {
+  const auto shards = files_.list(directory_);
+  if (!shards && shards.error().code() != ErrorCode::not_found) return shards.error();
+  return shards && !shards->empty();
 }
 
 Status ChunkStore::verify(const table::BlobManifest& manifest) const {
@@ -207,6 +240,10 @@ Result<ChunkStore::Swept> ChunkStore::sweep(const EraseReachable& erase_reachabl
     spared_.emplace(held_.begin(), held_.end());
   }
   Result<Swept> swept = delete_unreachable(erase_reachable);
+  {
+    const env::Lock lock(values_mutex_);
+    values_.clear();  // a mapped file keeps its disk space
+  }
   const env::Lock lock(mutex_);
   spared_.reset();
   return swept;
@@ -229,19 +266,24 @@ Status StagedChunks::append(std::string_view bytes) {
   sum_->update(bytes);
   current_.size_bytes += bytes.size();
   for (std::size_t at = 0; at < bytes.size(); at += kBlobChunkBytes) {
-    const std::string_view chunk = bytes.substr(at, kBlobChunkBytes);
-    current_.chunks.push_back(base::sha256(chunk));
-    const std::string name = base::hex_of(current_.chunks.back());
-    if (held_.contains(name)) continue;
-    {
-      const env::Lock lock(store_.mutex_);
-      store_.held_.insert(name);
-      if (store_.spared_) store_.spared_->insert(name);
-    }
-    held_.insert(name);
-    BRAID_TRY(store_.write_file(store_.path_of(name), chunk));
+    BRAID_ASSIGN(const base::Digest digest, put_chunk(bytes.substr(at, kBlobChunkBytes)));
+    current_.chunks.push_back(digest);
   }
   return Unit{};
+}
+
+Result<base::Digest> StagedChunks::put_chunk(std::string_view bytes) {
+  const base::Digest digest = base::sha256(bytes);
+  const std::string name = base::hex_of(digest);
+  if (held_.contains(name)) return digest;
+  {
+    const env::Lock lock(store_.mutex_);
+    store_.held_.insert(name);
+    if (store_.spared_) store_.spared_->insert(name);
+  }
+  held_.insert(name);
+  BRAID_TRY(store_.write_file(store_.path_of(name), bytes));
+  return digest;
 }
 
 table::BlobManifest StagedChunks::end_blob() {

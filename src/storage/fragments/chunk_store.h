@@ -5,13 +5,16 @@
 //   G30 A chunk is durable under its name before a record or a fragment names it.
 //   G31 A sweep deletes no chunk that is reachable, or that was staged at any time during the
 //       sweep.
-//   G32 No byte of a chunk is returned before the whole chunk has matched its digest.
+//   G32 No byte of a blob is returned before its whole chunk has matched its digest. The pages of
+//       a value file have checksums of their own.
 // Threads: a ChunkStore may be used from any thread; a StagedChunks belongs to one.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -44,6 +47,12 @@ class ChunkStore final : public table::BlobSource {
   Status read(const table::BlobManifest& manifest, std::uint64_t offset, std::uint64_t length,
               const Sink& sink) const;
   Result<std::string> read_all(const table::BlobManifest& manifest) const override;
+  Result<std::shared_ptr<const table::ValueFile>> open_values(
+      const table::ValueFileName& name) const override;
+  Result<std::shared_ptr<const table::ValueFile>> shared_values(
+      const table::ValueFileName& name) const override BRAID_EXCLUDES(values_mutex_);
+  /// False if no chunk was ever stored.
+  Result<bool> has_files() const;
   /// Checks every chunk and the digest of the whole.
   Status verify(const table::BlobManifest& manifest) const;
   bool is_staged(std::string_view manifest) const override BRAID_EXCLUDES(staged_mutex_);
@@ -90,6 +99,9 @@ class ChunkStore final : public table::BlobSource {
   /// Separate from `mutex_`, so that the sequencer never waits for the deletion of a file.
   mutable env::Mutex staged_mutex_;
   std::multiset<std::string, std::less<>> staged_ BRAID_GUARDED_BY(staged_mutex_);
+  mutable env::Mutex values_mutex_;
+  mutable std::map<table::ValueFileName, std::shared_ptr<const table::ValueFile>> values_
+      BRAID_GUARDED_BY(values_mutex_);
 };
 
 /// Writes blobs, one after another, and protects their chunks from the sweep while it exists. After
@@ -104,6 +116,8 @@ class StagedChunks {
   /// Requires: the earlier pieces of this blob are whole chunks.
   Status append(std::string_view bytes);
   table::BlobManifest end_blob();
+  /// Writes a chunk of any size that is part of no blob, and returns its SHA-256.
+  Result<base::Digest> put_chunk(std::string_view bytes);
   /// Makes the ended blobs durable (G30). From then on they count as staged. Call it once, last.
   Status finish();
 

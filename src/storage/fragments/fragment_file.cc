@@ -73,6 +73,11 @@ Status FragmentFile::open(const table::FragmentOptions& options) {
     parts_->chunked_bytes += bytes.size();
     return parts_->chunks->end_blob();
   };
+  stored.store_values = [this](std::string_view bytes) {
+    if (!parts_->chunks) parts_->chunks.emplace(store_.chunks());
+    parts_->chunked_bytes += bytes.size();
+    return parts_->chunks->put_chunk(bytes);
+  };
   BRAID_ASSIGN(parts_->writer,
                table::FragmentWriter::begin(parts_->sink, *type_, is_edge_, stored));
   return Unit{};

@@ -507,6 +507,11 @@ void FragmentStore::close_unnamed(const table::Layers& layers) {
   close_files([&](std::string_view name) { return !named.contains(name); });
 }
 
+Status FragmentStore::check_own_bytes(const table::Pin& pin) const {
+  BRAID_ASSIGN(const auto mapped, map(pin));
+  return check_digest(mapped->bytes(), pin.digest, path_of(pin.object));
+}
+
 Status FragmentStore::check_whole(const table::Pin& pin) const {
   {
     const env::Lock lock(mutex_);

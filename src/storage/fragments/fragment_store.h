@@ -198,6 +198,8 @@ class FragmentStore : public table::FragmentSource {
   class SecondaryFiles;
   std::shared_ptr<index::IndexStore> open_secondary();
   std::shared_ptr<ChunkStore> open_chunks();
+  /// As check_whole(), without the chunks that the fragment names.
+  Status check_own_bytes(const table::Pin& pin) const;
   Status check_chunks(const std::shared_ptr<const env::MappedFile>& file) const;
   Status write_secondary(const table::Pin& pin,
                          const std::shared_ptr<const schema::RecordType>& type, bool is_edge);

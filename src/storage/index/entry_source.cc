@@ -11,6 +11,7 @@
 #include "storage/state/keys.h"
 #include "storage/state/range.h"
 #include "storage/table/label_counts.h"
+#include "storage/table/large_values.h"
 #include "storage/table/written_rows.h"
 
 namespace braid::index {
@@ -140,7 +141,9 @@ class UnflushedSource final : public SkippingSource {
         ranges.remove(range_of_prefix(state::row_version_prefix(table, window_.branch, row.id)));
         continue;
       }
-      BRAID_ASSIGN(const table::StoredRow stored, read_.image.read(table, {row.stamp, *row.place}));
+      BRAID_ASSIGN(
+          const table::StoredRow stored,
+          table::indexed_row(read_.image, table, {row.stamp, *row.place}, read_.definition));
       std::vector<state::StateWrite> entries;
       table::append_index_entries(read_.definition, table, stored.row, {window_.branch, row.stamp},
                                   entries);
@@ -444,7 +447,8 @@ Result<std::optional<Match>> TableParts::kept_row(
     const std::optional<table::RowPointer>& current) const {
   const std::optional<Match> none;
   if (!current || !std::holds_alternative<table::RowPlace>(current->place)) return none;
-  BRAID_ASSIGN(const table::StoredRow stored, image_->read(table_, *current));
+  BRAID_ASSIGN(const table::StoredRow stored,
+               image_->read(table_, *current, table::Reading::kReferences));
   if (!table::has_schemaless_key(stored.row, key)) return none;
   for (const LogWindow& window : unflushed_) {
     if (window.up_to <= position) continue;

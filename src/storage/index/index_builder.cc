@@ -77,7 +77,8 @@ class SchemalessKeys {
     std::string scratch;
     for (std::size_t row = 0; row < count; ++row) {
       BRAID_ASSIGN(const std::string_view document,
-                   rows_.bytes_at({batch, row}, schema::kPropertiesProperty, scratch));
+                   rows_.bytes_at({batch, row}, schema::kPropertiesProperty, scratch,
+                                  table::Reading::kReferences));
       if (!document.empty()) BRAID_TRY(add_document(document, row));
     }
     return Unit{};
@@ -140,7 +141,7 @@ class SchemalessKeys {
     key_.clear();
     if (value.kind == DocumentView::Kind::kString) {
       table::append_text_key(key_, value.bytes.substr(0, table::kIndexKeyBytesMax));
-    } else {
+    } else {  // also a reference, which has the start of the key
       BRAID_ASSIGN(const Value decoded, columnar::decode_view(value));
       table::append_sort_key(key_, decoded, table::kIndexKeyBytesMax);
     }
@@ -171,13 +172,15 @@ Result<KeyGroups> collect_keys(const FragmentIndex& target, const KeyRange& rang
     group->second.add(tail, ordinal);
   };
   std::vector<Value> values(target.type.properties.size());
+  const auto reading =
+      target.type.is_schemaless ? table::Reading::kReferences : table::Reading::kValues;
   for (std::size_t batch = 0; batch < target.rows.batch_count(); ++batch) {
     BRAID_ASSIGN(const std::size_t rows, target.rows.batch_rows(batch));
     for (std::size_t row = 0; row < rows; ++row, ++ordinal) {
       BRAID_ASSIGN(const bool is_removed, target.rows.is_removed({batch, row}));
       if (is_removed) continue;
       for (const std::size_t property : target.definition.properties) {
-        BRAID_ASSIGN(values[property], target.rows.value({batch, row}, property));
+        BRAID_ASSIGN(values[property], target.rows.value({batch, row}, property, reading));
       }
       table::for_each_key(target.definition, values, table::kIndexKeyBytesMax, add);
     }

@@ -57,7 +57,8 @@ Status refine_shapes(const table::Fragment& rows, const columnar::PropertyType& 
     BRAID_ASSIGN(const std::size_t count, rows.batch_rows(batch));
     for (std::size_t row = 0; row < count; ++row, ++shape) {
       if (row % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
-      BRAID_ASSIGN(const Value value, rows.value({batch, row}, property));
+      BRAID_ASSIGN(const Value value,
+                   rows.value({batch, row}, property, table::Reading::kReferences));
       BRAID_ASSIGN(const ValueShape own, declared_shape(type, value));
       const auto next = static_cast<std::uint32_t>(numbers.size());
       *shape = numbers.try_emplace({*shape, own}, next).first->second;
@@ -151,9 +152,10 @@ Result<const ShapeReader::Properties*> ShapeReader::properties(table::RowNumber 
     }
   } else {
     const table::RowBlock& block = rows_.base()->block_of(row);
-    BRAID_TRY(block.source->members({block.batch, row - block.first}, members_));
+    BRAID_TRY(block.source->members({block.batch, row - block.first}, members_,
+                                    table::Reading::kReferences));
     for (const auto& [name, value] : members_) {
-      BRAID_ASSIGN(const ValueShape shape, shape_of(value));
+      BRAID_ASSIGN(const ValueShape shape, shape_of(value, *block.source));
       properties_.emplace_back(name, shape);
     }
   }

@@ -40,8 +40,8 @@ class ShapeHasher {
     }
     std::string scratch;
     for (std::size_t row = 0; !columns && row < count; ++row) {
-      BRAID_ASSIGN(const auto document,
-                   rows_.bytes_at({batch, row}, schema::kPropertiesProperty, scratch));
+      BRAID_ASSIGN(const auto document, rows_.bytes_at({batch, row}, schema::kPropertiesProperty,
+                                                       scratch, table::Reading::kReferences));
       if (!document.empty()) add_document(row, document);
     }
     BRAID_TRY(status_);
@@ -57,7 +57,7 @@ class ShapeHasher {
   }
 
   base::Hash128 hash_of(std::string_view name, const columnar::DocumentView& value) {
-    const Result<ValueShape> shape = shape_of(value);
+    const Result<ValueShape> shape = shape_of(value, rows_);
     if (!shape && status_) status_ = shape.error();
     return hash_of(name, shape ? *shape : ValueShape{});
   }

@@ -8,6 +8,7 @@
 #include "storage/state/keys.h"
 #include "storage/state/memory_state.h"
 #include "storage/table/effects.h"
+#include "storage/table/large_values.h"
 #include "storage/table/written_rows.h"
 
 namespace braid::index {
@@ -81,7 +82,8 @@ class EntryCollector {
   }
 
   Status add_version(table::RecordPlace record, table::RowPlace place) {
-    BRAID_ASSIGN(const table::StoredRow stored, image_.read(type_.id, {record.position, place}));
+    BRAID_ASSIGN(const table::StoredRow stored,
+                 table::indexed_row(image_, type_.id, {record.position, place}, index_));
     table::append_index_entries(index_, type_.id, stored.row, record, writes_);
     return Unit{};
   }

@@ -6,6 +6,8 @@
 
 #include "base/temporal/iso.h"
 #include "base/util/ascii.h"
+#include "storage/table/fragment.h"
+#include "storage/table/large_values.h"
 
 namespace braid::index {
 namespace {
@@ -70,7 +72,22 @@ Result<std::uint32_t> element_bits(const columnar::DocumentView& list) {
   return bits;
 }
 
+/// Returns nothing for a list whose elements must be read.
+std::optional<ValueShape> shape_of_reference(const columnar::Reference& reference) {
+  if (reference.is_floats()) return ValueShape{ValueKind::kList, element_bit(ValueKind::kFloat)};
+  const ValueKind kind = kind_of_view({reference.kind()});
+  return kind == ValueKind::kList ? std::nullopt : std::optional(ValueShape{kind});
+}
+
 }  // namespace
+
+Result<ValueShape> shape_of(const columnar::DocumentView& value, const table::Fragment& fragment) {
+  if (value.kind != columnar::DocumentView::Kind::kReference) return shape_of(value);
+  const auto reference = columnar::parse_reference(value.bytes);
+  if (const auto shape = reference ? shape_of_reference(*reference) : std::nullopt) return *shape;
+  BRAID_ASSIGN(const columnar::DocumentView list, fragment.resolve(value));
+  return shape_of(list);
+}
 
 std::vector<ValueKind> ValueShape::element_kinds() const {
   std::vector<ValueKind> kinds;
@@ -96,6 +113,11 @@ Result<ValueShape> shape_of(const columnar::DocumentView& value) {
 }
 
 Result<ValueShape> shape_of(const Value& value) {
+  if (columnar::is_reference(value)) {
+    if (const auto shape = shape_of_reference(columnar::reference_in(value))) return *shape;
+    BRAID_ASSIGN(const Value list, table::load_value(value));
+    return shape_of(list);
+  }
   if (const auto* const text = value.as<std::string>())
     return ValueShape{kind_of_text(value.tag(), *text)};
   if (const auto* const number = value.as<std::int64_t>())

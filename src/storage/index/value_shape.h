@@ -10,6 +10,10 @@
 
 #include "base/value/document.h"
 
+namespace braid::table {
+class Fragment;
+}  // namespace braid::table
+
 namespace braid::index {
 
 /// A *wide* integer is beyond 2^53 either way, so not all of its kind are floats too. A *fine*
@@ -53,6 +57,8 @@ ValueKind kind_of_integer(std::int64_t number);
 /// Errors: `corrupt`.
 Result<ValueShape> shape_of(const columnar::DocumentView& value);
 /// That of the value's canonical document.
+/// The same for a view that may be a reference of this fragment.
+Result<ValueShape> shape_of(const columnar::DocumentView& value, const table::Fragment& fragment);
 Result<ValueShape> shape_of(const Value& value);
 
 }  // namespace braid::index

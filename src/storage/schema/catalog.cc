@@ -114,6 +114,8 @@ class Assigner {
                    continued_or_drawn(property_before, property.name, property.span));
       out.properties.push_back(PropertyId{property_id});
     }
+    // The order records how the table is hashed (docs/formats/content-hash.md).
+    if (type.is_schemaless && before == nullptr) std::ranges::reverse(out.properties);
     return out;
   }
 

@@ -231,7 +231,7 @@ Result<std::vector<RowNumber>> SegmentCache::rows_without_vector(const table::Nu
   std::size_t steps = 0;
   for (const RowNumber row : rows.changed()) {
     if (steps++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
-    const table::RowImage* const image = rows.delta(row);
+    BRAID_ASSIGN(const table::RowImage* const image, rows.whole_delta(row));
     if (image != nullptr && rows.is_live(row) && lacks_vector(*image, vector, text))
       found.push_back(row);
   }

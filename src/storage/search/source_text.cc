@@ -46,7 +46,8 @@ Field source_field(const schema::NodeType& type, const schema::Embed& embed) {
 
 Result<std::string_view> source_text(const table::NumberedRows& rows, RowNumber row,
                                      const Field& text) {
-  if (const table::RowImage* const image = rows.delta(row)) return text_in(*image, text);
+  BRAID_ASSIGN(const table::RowImage* const image, rows.whole_delta(row));
+  if (image != nullptr) return text_in(*image, text);
   const table::RowBlock& block = rows.base()->block_of(row);
   BRAID_ASSIGN(const BlockValues values, BlockValues::of(block, text));
   return text_in(block, values, row - block.first, text);

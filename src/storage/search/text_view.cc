@@ -77,7 +77,10 @@ Status index_unflushed(TextView& view, std::span<const RowNumber> changed, const
   std::vector<RowNumber> rows;
   Texts texts;
   for (const RowNumber row : changed) {
-    const table::RowImage* const image = row < view.rows->end() ? view.rows->delta(row) : nullptr;
+    const table::RowImage* image = nullptr;
+    if (row < view.rows->end()) {
+      BRAID_ASSIGN(image, view.rows->whole_delta(row));
+    }
     if (image != nullptr) read_texts(*image, field, texts);
     if (image != nullptr && !texts.empty()) {
       rows.push_back(row);

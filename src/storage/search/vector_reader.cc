@@ -17,8 +17,10 @@ Status VectorReader::move_to(RowNumber row) {
 }
 
 Result<std::span<const float>> VectorReader::read(RowNumber row) {
-  if (const table::RowImage* const image = rows_.is_plain() ? nullptr : rows_.delta(row))
+  if (!rows_.is_plain() && rows_.delta(row) != nullptr) {
+    BRAID_ASSIGN(const table::RowImage* const image, rows_.whole_delta(row));
     return read_vector(*image, field_, buffer_);
+  }
   BRAID_TRY(move_to(row));
   if (field_.has_any_length) {
     BRAID_ASSIGN(const BlockValues values, BlockValues::of(*block_, field_));

@@ -34,7 +34,10 @@ Result<VectorView> VectorView::derived(const table::NumberedRows& next, const St
   std::size_t steps = 0;
   for (const RowNumber row : next.changed_since(*rows)) {
     if (steps++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
-    const table::RowImage* const image = row < next.end() ? next.delta(row) : nullptr;
+    const table::RowImage* image = nullptr;
+    if (row < next.end()) {
+      BRAID_ASSIGN(image, next.whole_delta(row));
+    }
     const auto vector = image != nullptr ? read_vector(*image, field, buffer) : std::span<float>();
     const bool is_same = equals_stored_vector(vector, row, *next.base(), stored);
     if (is_same != is_unchanged[row]) view.is_unchanged.set(row, is_same);

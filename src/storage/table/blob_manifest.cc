@@ -16,6 +16,18 @@ std::string encode_blob_manifest(const BlobManifest& manifest) {
   return std::move(writer).take();
 }
 
+namespace {
+
+Result<BlobManifest> decode_value_file(std::string_view bytes) {
+  base::ByteReader reader(bytes);
+  const ValueFileName name{reader.array<base::Digest>(), reader.u64()};
+  if (reader.array<base::Digest>() != name.digest || name.size_bytes == 0) reader.fail();
+  BRAID_TRY(reader.finish("the name of a value file"));
+  return name.manifest();
+}
+
+}  // namespace
+
 Result<BlobManifest> decode_blob_manifest(std::string_view bytes) {
   base::ByteReader reader(bytes);
   BlobManifest manifest;
@@ -46,9 +58,12 @@ Result<ChunkedCells> decode_chunked_cells(std::string_view bytes) {
   ChunkedCells cells;
   for (std::uint64_t left = reader.varint(); left > 0 && !reader.failed(); --left) {
     const FragmentCell cell{reader.varint(), reader.varint(), reader.varint()};
-    BRAID_ASSIGN(BlobManifest manifest, decode_blob_manifest(reader.bytes()));
+    const bool is_file = cell.batch == FragmentCell::kValueFiles;
+    BRAID_ASSIGN(BlobManifest manifest, is_file ? decode_value_file(reader.bytes())
+                                                : decode_blob_manifest(reader.bytes()));
     const bool ascends = cells.empty() || cells.rbegin()->first < cell;
-    if (!ascends || manifest.size_bytes > columnar::kValueBytesMax) reader.fail();
+    if (!ascends || manifest.size_bytes > (is_file ? 2 : 1) * columnar::kValueBytesMax)
+      reader.fail();
     cells.emplace_hint(cells.end(), cell, std::move(manifest));
   }
   const std::uint32_t sum = base::crc32c(bytes.substr(0, reader.offset()));

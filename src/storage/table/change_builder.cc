@@ -22,6 +22,7 @@
 #include "storage/table/built_table.h"
 #include "storage/table/conflict_terms.h"
 #include "storage/table/kept_keys.h"
+#include "storage/table/large_values.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/schemaless_row.h"
@@ -199,7 +200,9 @@ class alignas(kCacheLineBytes) Part {
       return true;
     }
     const WriteMode mode = options_->mode_of(write.ordinal);
-    BRAID_ASSIGN(const StoredRow stored, stored_->image().read(table, *pointer));
+    BRAID_ASSIGN(StoredRow stored, mode == WriteMode::append
+                                       ? stored_->image().read(table, *pointer)
+                                       : brief_row(stored_->image(), table, *pointer));
     if (mode == WriteMode::append) return exists_already(write, change.row.id, &stored.row);
     RowNote note = note_of_load(write, mode, stored.row, change.row);
     BRAID_ASSIGN(const bool changes, lay_over(write, mode, stored, change));
@@ -416,14 +419,14 @@ void OverwrittenLabels::add_reads(schema::TypeRef type, FootprintBuilder& uses) 
   for (const std::string& name : names_) uses.add_whole(name, type.is_edge);
 }
 
-Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
-                      RowChange& change) {
+Result<bool> lay_over(const RowWrite& write, WriteMode mode, StoredRow& stored, RowChange& change) {
   if (mode != WriteMode::replace &&
       (stored.row.src != change.row.src || stored.row.dst != change.row.dst)) {
     return other_ends(write, stored.row);
   }
   change.kind = ChangeKind::update;
   change.previous = stored.stamp;
+  BRAID_TRY(share_equal_values(*write.type, stored.row, change.row));
   if (write.type->is_schemaless) {
     if (write.is_edge && labels_or_type(change.row) != labels_or_type(stored.row)) {
       return row_error(ErrorCode::key_conflict,
@@ -442,7 +445,9 @@ Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& st
     }
     change.row = std::move(merged);
   }
-  return change.row != stored.row;
+  if (change.row == stored.row) return false;
+  BRAID_TRY(load_hashed_values(*write.type, &stored.row, &change.row));
+  return true;
 }
 
 bool can_change_table(const schema::EdgeType& type) {
@@ -460,7 +465,7 @@ Status check_assigned(const schema::RecordType& type, std::size_t property, cons
   if (value.is_null()) return Unit{};
   Status fits = columnar::check_value(type.properties[property].type, value);
   if (fits && type.properties[property].type.kind == columnar::ScalarKind::json &&
-      !type.is_schemaless)
+      !type.is_schemaless && !columnar::is_reference(value))
     fits = check_plain_json(value);
   if (fits) return fits;
   return std::move(fits)

@@ -167,8 +167,7 @@ inline Result<BuiltChanges> build_changes(const std::vector<RowWrite>& writes,
 Status make_row(RowWrite& write, RowImage& row);
 /// Turns `change`, which has the row from make_row(), into an update of `stored`. Returns false if
 /// nothing changes. `key_conflict` if the mode does not allow the update.
-Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
-                      RowChange& change);
+Result<bool> lay_over(const RowWrite& write, WriteMode mode, StoredRow& stored, RowChange& change);
 /// The row and the properties that lay_over() is about to assert. `made` is from make_row().
 RowNote note_of_load(const RowWrite& write, WriteMode mode, const RowImage& stored,
                      const RowImage& made);

@@ -7,18 +7,21 @@
 #include "base/value/value_codec.h"
 #include "storage/table/erased_rows.h"
 #include "storage/table/kept_keys.h"
+#include "storage/table/large_values.h"
 
 namespace braid::table {
 namespace {
 
 // The stored kind of an update with KeptKeys, whose bits follow the values.
 constexpr std::uint8_t kUpdateWithKeptKeys = 4;
+// It is added to the stored kind of an update whose references follow the row.
+constexpr std::uint8_t kWithReferences = 16;
 
 // The whole row, whatever changed in it (T1).
-void encode_row(base::ByteWriter& writer, const RowChange& change, const schema::RecordType& type,
-                bool is_edge) {
+void encode_values(base::ByteWriter& writer, const RowChange& change,
+                   const schema::RecordType& type, bool is_edge, std::uint8_t flags) {
   const bool keeps_keys = has_kept_keys(change);
-  writer.u8(keeps_keys ? kUpdateWithKeptKeys : static_cast<std::uint8_t>(change.kind));
+  writer.u8(flags | (keeps_keys ? kUpdateWithKeptKeys : static_cast<std::uint8_t>(change.kind)));
   writer.varint(change.previous.value);
   writer.bytes(change.row.id);
   if (is_edge) {
@@ -34,6 +37,72 @@ void encode_row(base::ByteWriter& writer, const RowChange& change, const schema:
     columnar::encode_value(writer, type.properties[i].type, change.row.values[i]);
   }
   if (keeps_keys) writer.bytes(change.kept.bits);
+}
+
+void encode_row(base::ByteWriter& writer, const RowChange& change, const schema::RecordType& type,
+                bool is_edge) {
+  if (!has_references(change.row)) return encode_values(writer, change, type, is_edge, 0);
+  BRAID_ASSERT(change.kind == ChangeKind::update);  // T21
+  base::ByteWriter references;
+  const auto takes = [&](std::size_t column, std::string_view member, const Value& value) {
+    if (!columnar::is_reference(value)) return false;
+    references.varint(type.properties[column].id.value);
+    references.bytes(member);
+    references.bytes(columnar::reference_in(value).identity);
+    references.varint(place_of(value).holder.value);
+    return true;
+  };
+  RowChange rest{change.kind,
+                 change.previous,
+                 {change.row.id, change.row.src, change.row.dst, {}},
+                 change.kept};
+  for (std::size_t column = 0; column < change.row.values.size(); ++column) {
+    const Value& value = change.row.values[column];
+    const auto* const object = type.is_schemaless ? value.as<Value::Object>() : nullptr;
+    if (object == nullptr) {
+      rest.row.values.push_back(takes(column, {}, value) ? Value() : value);
+      continue;
+    }
+    Value::Object others;
+    for (std::size_t i = 0; i < object->names.size(); ++i) {
+      if (takes(column, object->names[i], object->values[i])) continue;
+      others.names.push_back(object->names[i]);
+      others.values.push_back(object->values[i]);
+    }
+    rest.row.values.emplace_back(std::move(others));
+  }
+  encode_values(writer, rest, type, is_edge, kWithReferences);
+  writer.raw(references.view());
+}
+
+/// Puts the references, which end the bytes of a row, into their cells.
+void read_references(base::ByteReader& reader, const schema::RecordType& type, RowChange& change) {
+  std::optional<std::pair<std::size_t, std::string_view>> last;
+  if (change.kind != ChangeKind::update || reader.remaining() == 0) reader.fail();
+  while (reader.remaining() > 0 && !reader.failed()) {
+    const auto column = type.property_index(PropertyId{reader.varint()});
+    const std::string_view member = reader.bytes();
+    const auto reference = columnar::parse_reference(reader.bytes());
+    const Position holder{reader.varint()};
+    if (!column || !reference || !reference->place.empty() || holder > change.previous ||
+        std::pair(*column, member) <= last)
+      return reader.fail();
+    last.emplace(*column, member);
+    Value& cell = change.row.values[*column];
+    const bool is_vector = type.properties[*column].type.shape == columnar::Shape::vector;
+    Value made = make_reference(reference->identity, {.holder = holder, .is_vector = is_vector});
+    if (!type.is_schemaless) {
+      if (!member.empty() || !cell.is_null()) return reader.fail();
+      cell = std::move(made);
+      continue;
+    }
+    auto* const object = const_cast<Value::Object*>(cell.as<Value::Object>());
+    if (object == nullptr || columnar::find_member(*object, member) != nullptr)
+      return reader.fail();
+    const auto at = std::ranges::lower_bound(object->names, member) - object->names.begin();
+    object->names.emplace(object->names.begin() + at, member);
+    object->values.insert(object->values.begin() + at, std::move(made));
+  }
 }
 
 Status read_values(base::ByteReader& reader, const schema::RecordType& type,
@@ -56,7 +125,8 @@ Status read_values(base::ByteReader& reader, const schema::RecordType& type,
 
 Result<RowChange> read_row(base::ByteReader& reader, const schema::RecordType& type, bool is_edge) {
   RowChange change;
-  const std::uint8_t kind = reader.u8();
+  const std::uint8_t flagged = reader.u8();
+  const auto kind = static_cast<std::uint8_t>(flagged & ~kWithReferences);
   const bool keeps_keys = kind == kUpdateWithKeptKeys && type.is_schemaless;
   if (kind < 1 || (kind > 3 && !keeps_keys)) reader.fail();
   change.kind = keeps_keys ? ChangeKind::update : static_cast<ChangeKind>(kind);
@@ -76,6 +146,8 @@ Result<RowChange> read_row(base::ByteReader& reader, const schema::RecordType& t
     change.kept = {change.previous, std::string(reader.bytes())};
     if (!keeps_label_keys(change)) reader.fail();
   }
+  if (has_references(change.row)) reader.fail();  // no document of a record has one
+  if (kind != flagged) read_references(reader, type, change);
   return change;
 }
 

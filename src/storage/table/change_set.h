@@ -4,7 +4,8 @@
 // read.
 //
 // Invariants
-//   T1  A change carries the whole row after it, so that one record answers a lookup.
+//   T1  A change carries the whole row after it, so that one record answers a lookup. Only a large
+//       value that an update keeps is a reference, which Image::resolve() follows (large_values.h).
 //   T2  A table appears once, tables in ascending id, rows of a table by id;
 //       a row appears at most once.
 //   T3  Bytes have one meaning: decode(encode(x)) = x, and every other input is `corrupt`.
@@ -35,6 +36,9 @@ struct RowImage {
   /// Of stored values (columnar::same_value): NaN equals NaN.
   friend bool operator==(const RowImage& left, const RowImage& right);
 };
+
+/// Whether a reader gets the large values that are stored outside a row, or references to them.
+enum class Reading : std::uint8_t { kValues, kReferences };
 
 enum class ChangeKind : std::uint8_t { insert = 1, update = 2, remove = 3 };
 

@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "base/util/hash.h"
+#include "base/value/large_value.h"
 #include "storage/schema/schemaless.h"
 #include "storage/state/keys.h"
 #include "storage/table/schemaless_row.h"
@@ -64,6 +65,8 @@ Term other_term(TableId table, std::string_view property) {
 }
 
 Term text_term(TableId table, std::string_view property, std::string_view text) {
+  // A reference, whose text is not at hand, has the same term.
+  if (1 + text.size() >= columnar::kLargeValueBytes) return other_term(table, property);
   return mixed_term(other_term(table, property), base::xxh3_128(text).low);
 }
 

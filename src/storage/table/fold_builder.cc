@@ -44,7 +44,8 @@ Result<std::uint64_t> mean_weight(const Fragment& fragment, const schema::Record
     BRAID_ASSIGN(row.id, fragment.id_at(place));
     for (std::size_t property = 0; property < type.properties.size(); ++property) {
       if (fragment.chunks_of(place, property) != nullptr) continue;
-      BRAID_ASSIGN(row.values.emplace_back(), fragment.value(place, property));
+      BRAID_ASSIGN(row.values.emplace_back(),
+                   fragment.value(place, property, Reading::kReferences));
     }
     sum += weight_of(row);
   }
@@ -449,7 +450,7 @@ class FoldBuilder {
     versions.row.reset();
     BRAID_ASSIGN(versions.is_removed, fragment.is_removed(place));
     if (!source.is_rewritten || versions.is_removed) return Unit{};
-    BRAID_ASSIGN(FragmentRow row, fragment.read(place));
+    BRAID_ASSIGN(FragmentRow row, fragment.read(place, Reading::kReferences));
     versions.row = std::make_unique<FragmentRow>(std::move(row));
     versions.row_source = &source;
     return Unit{};
@@ -490,7 +491,8 @@ class FoldBuilder {
     if (versions.row != nullptr)
       return write_row(std::move(versions.row->row), versions.newest, versions.row_source);
     if (delta == nullptr || delta->stamp != versions.newest || !delta->place) return Unit{};
-    BRAID_ASSIGN(StoredRow stored, image_.read(table_, {delta->stamp, *delta->place}));
+    BRAID_ASSIGN(StoredRow stored,
+                 image_.read(table_, {delta->stamp, *delta->place}, Reading::kReferences));
     if (stored.row.id != id) {
       return Error(ErrorCode::corrupt, "the state names a row that the log does not hold")
           .with("id", id)

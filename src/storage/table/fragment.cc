@@ -7,6 +7,7 @@
 
 #include "base/columns/arrow/property_column.h"
 #include "base/columns/packed/column.h"
+#include "base/env/cache_memory.h"
 #include "base/env/read_together.h"
 #include "base/util/ascii.h"
 #include "base/util/assert.h"
@@ -110,7 +111,8 @@ Result<std::shared_ptr<const Fragment>> Fragment::open(
   fragment->blobs_ = blobs;
   BRAID_TRY(fragment->read_footer({bytes, std::move(owner)}));
   BRAID_TRY(fragment->resolve_columns());
-  fragment->open_ = decltype(open_)(fragment->batch_count_ * fragment->column_count_);
+  fragment->open_ = decltype(open_)((fragment->references_ == nullptr ? 1 : 2) *
+                                    fragment->batch_count_ * fragment->column_count_);
   if (partial != nullptr && !fragment->is_packed()) return not_a_fragment("packed columns");
   if (partial != nullptr) fragment->read_in_ranges(std::move(partial));
   return std::shared_ptr<const Fragment>(fragment);
@@ -121,12 +123,14 @@ Status Fragment::read_footer(const arrow::Buffer& file) {
   if (format == nullptr) return not_a_fragment(kFragmentFormatKey);
   std::string_view version = *format;
   if (version.ends_with(kChunkedFormatSuffix)) version.remove_suffix(kChunkedFormatSuffix.size());
+  const bool is_referring = version.ends_with(kReferringFormatSuffix);
+  if (is_referring) version.remove_suffix(kReferringFormatSuffix.size());
   is_shredded_ = version.ends_with(kShreddedFormatSuffix);
   if (is_shredded_) version.remove_suffix(kShreddedFormatSuffix.size());
   const bool has_directory = version.ends_with(kPackedFormatSuffix);
   if (has_directory) version.remove_suffix(kPackedFormatSuffix.size());
   if ((version != kFragmentFormat && version != kRemovingFragmentFormat) ||
-      (is_shredded_ && !has_directory)) {
+      ((is_shredded_ || is_referring) && !has_directory)) {
     return Error(ErrorCode::format_mismatch, "a fragment of a format that this version cannot read")
         .with("found", *format)
         .with("supported", std::string(kRemovingFragmentFormat));
@@ -141,7 +145,13 @@ Status Fragment::read_footer(const arrow::Buffer& file) {
     if (auto counts = bytes ? LabelCounts::decode(*bytes, rows_) : std::nullopt)
       label_counts_ = std::make_unique<const LabelCounts>(*std::move(counts));
   }
-  if (has_directory) return read_directory(file);
+  if (has_directory) BRAID_TRY(read_directory(file));
+  if (is_referring) {
+    BRAID_ASSIGN(const std::string listed,
+                 decode_checked(arrow::find(file_->metadata(), kFragmentReferencesKey)));
+    BRAID_ASSIGN(references_, FragmentReferences::decode(listed, chunked_, packed_.size(), blobs_));
+  }
+  if (has_directory) return Unit{};
   if (batch_count_ == 0) return not_a_fragment("as many rows as its footer says");
   if (const std::string* sums = arrow::find(file_->metadata(), kFragmentSumsKey)) {
     BRAID_ASSIGN(sums_, decode_sums(*sums, batch_count() * file_->schema().fields.size()));
@@ -237,7 +247,8 @@ Status Fragment::resolve_columns() {
       continue;
     }
     const auto index = type_->property_index(*property);
-    if (!index) continue;  // dropped since
+    has_dropped_columns_ = has_dropped_columns_ || !index;
+    if (!index) continue;
     if (columns_.properties[*index]) return not_a_fragment("one column for each property");
     if (field.type != arrow::data_type_of(type_->properties[*index].type) &&
         !is_compact_vector(field.type, type_->properties[*index].type)) {
@@ -258,7 +269,9 @@ Result<std::unique_ptr<const Fragment::Column>> Fragment::open_stored(std::size_
                                                                       std::size_t index) const {
   if (is_packed()) {
     const std::size_t slot = batch * column_count_ + index;
-    const arrow::DataType& type = file_->schema().fields[index].type;
+    static const arrow::DataType kDocuments(arrow::TypeId::binary);
+    const arrow::DataType& type =
+        is_referring(batch, index) ? kDocuments : file_->schema().fields[index].type;
     Column::LoadPage load;
     if (ranges_ != nullptr) {
       using columnar::packed::Encoding;
@@ -277,8 +290,20 @@ Result<std::unique_ptr<const Fragment::Column>> Fragment::open_stored(std::size_
   return std::make_unique<const Column>(stored.columns().front());
 }
 
-Result<const Fragment::Column*> Fragment::open_column(std::size_t batch, std::size_t index) const {
-  BRAID_ASSIGN(auto column, open_stored(batch, index));
+Result<const Fragment::Column*> Fragment::open_column(std::size_t batch, std::size_t index,
+                                                      Reading reading) const {
+  std::unique_ptr<const Column> column;
+  if (reading == Reading::kValues && is_referring(batch, index)) {
+    // The copy stays as long as the fragment, so it goes into memory that can be paged out.
+    BRAID_ASSIGN(const arrow::ArrayPointer copy, with_values(batch, index));
+    BRAID_ASSIGN(const std::string bytes,
+                 columnar::packed::encode_column(copy, /*is_searched=*/true));
+    const std::shared_ptr<char> kept = env::CacheMemory::of_process().allocate(bytes.size());
+    BRAID_ASSIGN(column, Column::open({{kept.get(), bytes.copy(kept.get(), bytes.size())}, kept},
+                                      copy->type(), copy->length()));
+  } else {
+    BRAID_ASSIGN(column, open_stored(batch, index));
+  }
   for (const auto& [property, narrow] : widened_) {
     if (columns_.properties[property] != index) continue;
     BRAID_ASSIGN(const arrow::ArrayPointer stored, column->copy());
@@ -287,7 +312,7 @@ Result<const Fragment::Column*> Fragment::open_column(std::size_t batch, std::si
   }
   for (std::size_t i = 0; i < columns_.properties.size(); ++i) {
     const schema::Property& property = type_->properties[i];
-    if (columns_.properties[i] != index ||
+    if (columns_.properties[i] != index || is_referring(batch, index) ||
         !is_compact_vector(file_->schema().fields[index].type, property.type))
       continue;
     BRAID_ASSIGN(const arrow::Array* const vectors, column->all());
@@ -295,7 +320,7 @@ Result<const Fragment::Column*> Fragment::open_column(std::size_t batch, std::si
       return not_a_fragment("vectors of the dimension of property " + property.name);
   }
   const env::Lock lock(mutex_);
-  std::atomic<const Column*>& slot = open_[batch * column_count_ + index];
+  std::atomic<const Column*>& slot = open_[slot_of(batch, index, reading)];
   if (slot == nullptr) slot = owned_.emplace_back(std::move(column)).get();
   return slot.load();
 }
@@ -311,9 +336,14 @@ Status Fragment::load(FragmentPlace place, std::optional<std::size_t> property,
     BRAID_TRY(member(place, name));
     return Unit{};
   }
+  if (property && !type_->is_schemaless && has_references(place.batch, *property)) {
+    BRAID_TRY(document_at(place, *property));
+    return Unit{};
+  }
   return env::read_together(property ? 1 : column_count_, [&](std::size_t index) {
-    return with_column(place.batch, property ? *columns_.properties[*property] : index,
-                       [&](const Column& column) { return column.check(place.row); });
+    return with_column(
+        place.batch, property ? *columns_.properties[*property] : index,
+        [&](const Column& column) { return column.check(place.row); }, Reading::kReferences);
   });
 }
 
@@ -339,7 +369,7 @@ Result<const arrow::Array*> Fragment::values_at(FragmentPlace place, std::size_t
 Result<const arrow::Array*> Fragment::values_if_due(std::size_t batch, std::size_t property,
                                                     std::size_t reads) const {
   const auto& index = columns_.properties[property];
-  if (!index) return static_cast<const arrow::Array*>(nullptr);
+  if (!index || is_referring(batch, *index)) return static_cast<const arrow::Array*>(nullptr);
   return with_column(batch, *index, [&](const Column& column) { return column.all_if_due(reads); });
 }
 
@@ -360,6 +390,11 @@ Result<std::optional<std::string_view>> Fragment::bytes_at(FragmentPlace place,
   using Found = std::optional<std::string_view>;
   const auto& index = columns_.properties[property];
   if (!index) return Found();
+  if (type_->properties[property].type.kind == columnar::ScalarKind::string &&
+      is_referring(place.batch, *index)) {
+    BRAID_ASSIGN(const columnar::DocumentView text, document_at(place, property));
+    return text.kind == columnar::DocumentView::Kind::kNull ? Found() : Found(text.bytes);
+  }
   return with_column(place.batch, *index, [&](const Column& column) -> Result<Found> {
     if (column.is_null(place.row)) return Found();
     BRAID_ASSIGN(const std::string_view bytes, column.kept_text(place.row));
@@ -368,21 +403,22 @@ Result<std::optional<std::string_view>> Fragment::bytes_at(FragmentPlace place,
 }
 
 Result<std::string_view> Fragment::bytes_at(FragmentPlace place, std::size_t property,
-                                            std::string& scratch) const {
+                                            std::string& scratch, Reading reading) const {
   const auto& index = columns_.properties[property];
   if (!index) return std::string_view();
-  return with_column(place.batch, *index, [&](const Column& column) -> Result<std::string_view> {
+  if (reading == Reading::kValues && is_referring(place.batch, *index)) {
+    BRAID_ASSIGN(const Value whole, value(place, property));
+    if (whole.is_null()) return std::string_view();
+    const bool is_text = type_->properties[property].type.kind == columnar::ScalarKind::string;
+    const auto* const text = is_text ? whole.as<std::string>() : nullptr;
+    scratch = text != nullptr ? *text : columnar::encode_stored_document(whole);
+    return std::string_view(scratch);
+  }
+  const auto read = [&](const Column& column) -> Result<std::string_view> {
     if (column.is_null(place.row)) return std::string_view();
     return column.text(place.row, scratch);
-  });
-}
-
-Result<Value> Fragment::stored_value(FragmentPlace place, std::size_t property) const {
-  const auto& index = columns_.properties[property];
-  if (!index) return Value();
-  return with_column(place.batch, *index, [&](const Column& column) {
-    return column.value(type_->properties[property].type, place.row);
-  });
+  };
+  return with_column(place.batch, *index, read, Reading::kReferences);
 }
 
 Result<std::string_view> Fragment::text(FragmentPlace place, IdColumn which) const {
@@ -446,7 +482,7 @@ Result<std::optional<FragmentPlace>> Fragment::find(std::string_view id) const {
   return std::optional(place);
 }
 
-Result<FragmentRow> Fragment::read(FragmentPlace place) const {
+Result<FragmentRow> Fragment::read(FragmentPlace place, Reading reading, Position stamp) const {
   FragmentRow out;
   // The first row of a batch would otherwise wait for its columns one after another.
   if (ranges_ != nullptr &&
@@ -457,14 +493,14 @@ Result<FragmentRow> Fragment::read(FragmentPlace place) const {
     BRAID_ASSIGN(const std::string_view id, text(place, static_cast<IdColumn>(i), *ids[i]));
     if (id.data() != ids[i]->data()) *ids[i] = id;
   }
+  BRAID_ASSIGN(out.stamp, this->stamp(place));
   out.row.values.reserve(type_->properties.size());
   for (std::size_t i = 0; i < type_->properties.size(); ++i) {
-    Result<Value> each = chunked_.empty() ? stored_value(place, i) : value(place, i);
+    Result<Value> each = value(place, i, reading, out.stamp.value_or(stamp));
     if (!each) return std::move(each).error();
     out.row.values.push_back(*std::move(each));
   }
   BRAID_ASSIGN(out.previous, previous(place));
-  BRAID_ASSIGN(out.stamp, stamp(place));
   BRAID_ASSIGN(out.removed, is_removed(place));
   return out;
 }
@@ -565,8 +601,10 @@ Status Fragment::check() const {
   for (std::size_t index = 0; index < batch_count(); ++index) {
     arrow::ArrayPointer ids;
     for (std::size_t i = 0; i < column_count_; ++i) {
-      BRAID_ASSIGN(const arrow::ArrayPointer array,
-                   with_column(index, i, [](const Column& column) { return column.copy(); }));
+      BRAID_ASSIGN(
+          const arrow::ArrayPointer array,
+          with_column(
+              index, i, [](const Column& column) { return column.copy(); }, Reading::kReferences));
       BRAID_TRY(arrow::validate(*array));
       if (i == kIdColumn) ids = array;
       if (label_counts_ != nullptr && type_->is_schemaless &&

@@ -50,11 +50,14 @@ enum class MemberKind : std::uint8_t;
 namespace braid::table {
 
 class FragmentRanges;
+class FragmentReferences;
 struct FragmentStatistics;
 class LabelCounts;
 struct MemberArray;
 struct RowView;
+class ReferenceWriter;
 class StatisticsBuilder;
+struct UsedValueFile;
 
 /// A row of a fragment with what commits need to know of it.
 struct FragmentRow {
@@ -88,6 +91,8 @@ struct FragmentOptions {
   bool with_compact_vectors = false;
   /// If set, stores a large Blob value as chunks, and the fragment holds only its manifest.
   std::function<Result<BlobManifest>(std::string_view bytes)> store_blob = nullptr;
+  /// If set, large values go into value files. It stores one, and returns its SHA-256.
+  std::function<Result<base::Digest>(std::string_view bytes)> store_values = nullptr;
   bool with_statistics = false;
   /// The fragment is packed if its first batch has at least this many rows, or this many bytes.
   std::size_t packed_rows_min = SIZE_MAX;
@@ -155,6 +160,9 @@ class FragmentWriter {
  private:
   Status begin_row(std::string_view id, std::string_view src, std::string_view dst);
   Status append_value(std::size_t property, const Value& value);
+  Status append_inline(std::size_t property, const Value& value);
+  /// `bytes` is a text, or an encoded document.
+  Status append_bytes(std::size_t property, std::string_view bytes, bool is_document);
   Status end_row(Position previous, Position stamp, bool removed);
   Status write_batch();
   /// Decides after each batch how large the next one may be.
@@ -190,6 +198,8 @@ class FragmentWriter {
   std::vector<std::uint32_t> sums_;
   ChunkedCells chunked_;
   std::size_t chunk_count_ = 0;
+  /// Null if all values stay in their rows.
+  std::unique_ptr<ReferenceWriter> references_;
   FragmentSummary summary_;
 };
 
@@ -245,10 +255,27 @@ class Fragment {
   Result<FragmentPlace> place_of(std::uint32_t ordinal) const;
   /// Requires: a place of this fragment.
   Result<std::string> id_at(FragmentPlace place) const;
-  /// Requires: a place of this fragment.
-  Result<FragmentRow> read(FragmentPlace place) const;
+  /// Its references get its stamp as their holder, or `stamp` if it has none. Requires: a place of
+  /// this fragment.
+  Result<FragmentRow> read(FragmentPlace place, Reading reading = Reading::kValues,
+                           Position stamp = {}) const;
   /// One property of a row. Requires: a place of this fragment.
-  Result<Value> value(FragmentPlace place, std::size_t property) const;
+  Result<Value> value(FragmentPlace place, std::size_t property, Reading reading = Reading::kValues,
+                      Position stamp = {}) const;
+
+  // These are about large values (large_values.h). The other functions read them as any value.
+  std::span<const UsedValueFile> value_files() const;
+  /// Whether the file has a property that the type lacks.
+  bool has_dropped_columns() const { return has_dropped_columns_; }
+  /// Whether the batch has references in the column. values() would then copy their values.
+  bool has_references(std::size_t batch, std::size_t property) const;
+  /// A typed property as a document, which lives as long as the fragment. Requires:
+  /// has_references().
+  Result<columnar::DocumentView> document_at(FragmentPlace place, std::size_t property,
+                                             Reading reading = Reading::kValues) const;
+  /// Returns the value if the view is a reference of this fragment, and otherwise the view.
+  Result<columnar::DocumentView> resolve(const columnar::DocumentView& view) const;
+
   /// Null unless the value is stored as chunks.
   const BlobManifest* chunks_of(FragmentPlace place, std::size_t property) const;
   /// A property of a whole batch, verified and decoded once. The array lives as long as the
@@ -266,8 +293,8 @@ class Fragment {
   /// Lives as long as the fragment. Requires: a String, an enum or Json.
   Result<std::optional<std::string_view>> bytes_at(FragmentPlace place, std::size_t property) const;
   /// The same without caching: it may point into `scratch`. Empty for a null.
-  Result<std::string_view> bytes_at(FragmentPlace place, std::size_t property,
-                                    std::string& scratch) const;
+  Result<std::string_view> bytes_at(FragmentPlace place, std::size_t property, std::string& scratch,
+                                    Reading reading = Reading::kValues) const;
 
   // These read a schemaless table. The views that they give live as long as the fragment.
   /// Whether the common properties are stored as columns.
@@ -281,9 +308,11 @@ class Fragment {
   /// Divides a batch into ranges of rows that have the same labels or type.
   Status for_each_label_run(std::size_t batch, const LabelRunVisitor& visit) const;
   /// One property. Its kind is kNull if the row lacks it.
-  Result<columnar::DocumentView> member(FragmentPlace place, std::string_view name) const;
+  Result<columnar::DocumentView> member(FragmentPlace place, std::string_view name,
+                                        Reading reading = Reading::kValues) const;
   /// Replaces `out` by all properties, in the order of their names.
-  Status members(FragmentPlace place, std::vector<columnar::NamedView>& out) const;
+  Status members(FragmentPlace place, std::vector<columnar::NamedView>& out,
+                 Reading reading = Reading::kValues) const;
   /// As values_if_due(), for one property (fragment_members.h). A row that is in none of the arrays
   /// lacks it, and of two arrays the first counts. If the batch has only documents, they are
   /// parsed.
@@ -291,7 +320,7 @@ class Fragment {
                                                                 std::string_view name,
                                                                 std::size_t reads) const;
   /// The columns of all properties and of the rest, with copies of the values of the kinds from
-  /// `first_read` on. Nothing if the batch has only documents.
+  /// `first_read` on. Their large values are references. Nothing if the batch has only documents.
   Result<std::optional<std::vector<MemberArray>>> all_members(
       std::size_t batch, columnar::packed::MemberKind first_read) const;
 
@@ -360,11 +389,17 @@ class Fragment {
   Error note_damage(const Error& error) const;
   Result<std::unique_ptr<const Column>> open_stored(std::size_t batch, std::size_t index) const;
   /// Opens a column in the current type of its property, and keeps it.
-  Result<const Column*> open_column(std::size_t batch, std::size_t index) const
+  Result<const Column*> open_column(std::size_t batch, std::size_t index, Reading reading) const
       BRAID_EXCLUDES(mutex_);
+  /// Returns a copy of a column with references, which has their values.
+  Result<columnar::arrow::ArrayPointer> with_values(std::size_t batch, std::size_t index) const;
+  /// The index in `open_`. A column with references has a second one, for a copy with their values.
+  std::size_t slot_of(std::size_t batch, std::size_t index, Reading reading) const;
+  bool is_referring(std::size_t batch, std::size_t index) const;
   /// Returns `use(column)`, and adds the place to an error.
   template <class Use>
-  auto with_column(std::size_t batch, std::size_t index, const Use& use) const;
+  auto with_column(std::size_t batch, std::size_t index, const Use& use,
+                   Reading reading = Reading::kValues) const;
   Result<std::uint64_t> number(FragmentPlace place, std::size_t index) const;
   Result<Value> stored_value(FragmentPlace place, std::size_t property) const;
   /// The ordinal behind the last row of each batch.
@@ -382,6 +417,7 @@ class Fragment {
   /// By its footer, it has rows that are removed.
   bool is_removing_ = false;
   bool is_shredded_ = false;
+  bool has_dropped_columns_ = false;
   std::unique_ptr<const LabelCounts> label_counts_;
   std::size_t batch_count_ = 0;
   std::size_t column_count_ = 0;
@@ -394,6 +430,8 @@ class Fragment {
   std::uint64_t rows_ = 0;
   ChunkedCells chunked_;
   const BlobSource* blobs_ = nullptr;
+  /// Null if all values are in their rows.
+  std::unique_ptr<const FragmentReferences> references_;
   mutable env::Mutex mutex_;
   /// Of each batch, of each column; null until it is opened.
   mutable std::vector<std::atomic<const Column*>> open_;
@@ -424,7 +462,9 @@ class FragmentCursor {
   FragmentPlace place() const { return place_; }
   /// Counts the rows of all batches from 0.
   std::uint32_t ordinal() const { return ordinal_; }
-  Result<FragmentRow> row() const { return fragment_->read(place_); }
+  Result<FragmentRow> row(Reading reading = Reading::kValues) const {
+    return fragment_->read(place_, reading);
+  }
   Result<std::optional<Position>> stamp() const { return fragment_->stamp(place_); }
   Result<bool> is_removed() const { return fragment_->is_removed(place_); }
 

@@ -5,6 +5,7 @@
 #include "base/value/base64.h"
 #include "storage/table/fragment.h"
 #include "storage/table/fragment_columns.h"
+#include "storage/table/fragment_reads.h"
 
 namespace braid::table {
 
@@ -31,7 +32,7 @@ const BlobManifest* Fragment::chunks_of(FragmentPlace place, std::size_t propert
   return found == chunked_.end() ? nullptr : &found->second;
 }
 
-Result<Value> Fragment::value(FragmentPlace place, std::size_t property) const {
+Result<Value> Fragment::stored_value(FragmentPlace place, std::size_t property) const {
   if (const BlobManifest* const manifest = chunks_of(place, property)) {
     if (blobs_ == nullptr) {
       return Error(ErrorCode::corrupt, "the fragment was opened without its blob chunks");
@@ -39,7 +40,11 @@ Result<Value> Fragment::value(FragmentPlace place, std::size_t property) const {
     BRAID_ASSIGN(std::string bytes, blobs_->read_all(*manifest));
     return Value(Blob{std::move(bytes)});
   }
-  return stored_value(place, property);
+  const auto& index = columns_.properties[property];
+  if (!index) return Value();
+  return with_column(place.batch, *index, [&](const Column& column) {
+    return column.value(type_->properties[property].type, place.row);
+  });
 }
 
 }  // namespace braid::table

@@ -30,6 +30,9 @@ inline constexpr std::string_view kRemovingFragmentFormat = "2";
 inline constexpr std::string_view kPackedFormatSuffix = "+packed";
 /// Follows that if the documents of a schemaless table are stored as columns.
 inline constexpr std::string_view kShreddedFormatSuffix = "+shredded";
+/// Follows those if columns have references, which kFragmentReferencesKey then lists.
+inline constexpr std::string_view kReferringFormatSuffix = "+large";
+inline constexpr std::string_view kFragmentReferencesKey = "braid.large";
 inline constexpr std::string_view kFragmentLabelsKey = "braid.labels";
 inline constexpr std::string_view kFragmentColumnsKey = "braid.columns";
 inline constexpr std::string_view kFragmentStatisticsKey = "braid.statistics";
@@ -44,6 +47,10 @@ Result<ChunkedCells> chunked_cells_of(const columnar::arrow::Metadata& footer);
 
 /// The type of a vector column under FragmentOptions::with_compact_vectors.
 columnar::arrow::DataType compact_vector_type();
+
+/// Appends a value to the builder of a column of fragment_schema().
+Status append_property(columnar::arrow::ArrayBuilder& builder, const columnar::PropertyType& type,
+                       const Value& value);
 
 columnar::arrow::Schema fragment_schema(const schema::RecordType& type, bool is_edge,
                                         const FragmentOptions& options);

@@ -64,24 +64,30 @@ Status Fragment::labels(FragmentPlace place, std::vector<std::string_view>& out)
   });
 }
 
-Result<DocumentView> Fragment::member(FragmentPlace place, std::string_view name) const {
+Result<DocumentView> Fragment::member(FragmentPlace place, std::string_view name,
+                                      Reading reading) const {
   constexpr DocumentView kAbsent{DocumentView::Kind::kNull};
   const auto& index = columns_.properties[schema::kPropertiesProperty];
   if (!index) return kAbsent;
-  return with_column(place.batch, *index, [&](const Column& column) -> Result<DocumentView> {
+  const auto find = [&](const Column& column) -> Result<DocumentView> {
     if (column.documents() != nullptr) return column.documents()->find(place.row, name);
     if (column.is_null(place.row)) return kAbsent;
     BRAID_ASSIGN(const std::string_view document, column.kept_text(place.row));
     return columnar::view_member(document, name);
-  });
+  };
+  Result<DocumentView> found = with_column(place.batch, *index, find, Reading::kReferences);
+  if (found && found->kind == DocumentView::Kind::kReference && reading == Reading::kValues)
+    return resolve(*found);
+  return found;
 }
 
-Status Fragment::members(FragmentPlace place, std::vector<columnar::NamedView>& out) const {
+Status Fragment::members(FragmentPlace place, std::vector<columnar::NamedView>& out,
+                         Reading reading) const {
   const auto& index = columns_.properties[schema::kPropertiesProperty];
   out.clear();
   if (!index) return Unit{};
   if (ranges_ != nullptr) BRAID_TRY(load(place, schema::kPropertiesProperty));
-  return with_column(place.batch, *index, [&](const Column& column) -> Status {
+  const auto list = [&](const Column& column) -> Status {
     out.clear();
     if (column.is_null(place.row)) return Unit{};
     if (column.documents() != nullptr) return column.documents()->list(place.row, out);
@@ -89,7 +95,13 @@ Status Fragment::members(FragmentPlace place, std::vector<columnar::NamedView>& 
     return columnar::for_each_member(document, [&](std::string_view name, std::string_view value) {
       out.emplace_back(name, columnar::view_document(value));
     });
-  });
+  };
+  BRAID_TRY(with_column(place.batch, *index, list, Reading::kReferences));
+  if (references_ == nullptr || reading == Reading::kReferences) return Unit{};
+  for (auto& [name, value] : out) {
+    BRAID_ASSIGN(value, resolve(value));
+  }
+  return Unit{};
 }
 
 // The result is a column of documents that have only this member.
@@ -126,34 +138,41 @@ Result<MemberArrays> Fragment::member_if_due(std::size_t batch, std::string_view
                                              std::size_t reads) const {
   const auto& index = columns_.properties[schema::kPropertiesProperty];
   if (!index) return MemberArrays(std::in_place);
-  return with_column(batch, *index, [&](const Column& column) -> Result<MemberArrays> {
-    reads = std::min(reads, column.rows());
-    if (column.documents() != nullptr) return arrays_if_due(*column.documents(), name, reads);
-    BRAID_ASSIGN(const Column* const derived, derived_member(batch, column, name, reads));
-    if (derived == nullptr) return MemberArrays();
-    return arrays_if_due(*derived->documents(), name, column.rows());
-  });
+  return with_column(
+      batch, *index,
+      [&](const Column& column) -> Result<MemberArrays> {
+        reads = std::min(reads, column.rows());
+        if (column.documents() != nullptr) return arrays_if_due(*column.documents(), name, reads);
+        BRAID_ASSIGN(const Column* const derived, derived_member(batch, column, name, reads));
+        if (derived == nullptr) return MemberArrays();
+        return arrays_if_due(*derived->documents(), name, column.rows());
+      },
+      Reading::kReferences);
 }
 
 Result<MemberArrays> Fragment::all_members(std::size_t batch, MemberKind first_read) const {
   const auto& index = columns_.properties[schema::kPropertiesProperty];
   if (!index) return MemberArrays();
-  return with_column(batch, *index, [&](const Column& column) -> Result<MemberArrays> {
-    const ShreddedDocuments* const documents = column.documents();
-    if (documents == nullptr) return MemberArrays();
-    std::vector<ShreddedDocuments::Member> members(documents->members().begin(),
-                                                   documents->members().end());
-    if (documents->rest() != nullptr) members.push_back(*documents->rest());
-    std::vector<MemberArray> arrays;
-    for (const ShreddedDocuments::Member& member : members) {
-      MemberArray& array = arrays.emplace_back(MemberArray{member.name, member.kind, member.rows});
-      if (member.kind < first_read) continue;
-      BRAID_ASSIGN(const Column* const values, documents->values(member));
-      BRAID_ASSIGN(array.owner, values->copy());
-      array.values = array.owner.get();
-    }
-    return MemberArrays(std::move(arrays));
-  });
+  return with_column(
+      batch, *index,
+      [&](const Column& column) -> Result<MemberArrays> {
+        const ShreddedDocuments* const documents = column.documents();
+        if (documents == nullptr) return MemberArrays();
+        std::vector<ShreddedDocuments::Member> members(documents->members().begin(),
+                                                       documents->members().end());
+        if (documents->rest() != nullptr) members.push_back(*documents->rest());
+        std::vector<MemberArray> arrays;
+        for (const ShreddedDocuments::Member& member : members) {
+          MemberArray& array =
+              arrays.emplace_back(MemberArray{member.name, member.kind, member.rows});
+          if (member.kind < first_read) continue;
+          BRAID_ASSIGN(const Column* const values, documents->values(member));
+          BRAID_ASSIGN(array.owner, values->copy());
+          array.values = array.owner.get();
+        }
+        return MemberArrays(std::move(arrays));
+      },
+      Reading::kReferences);
 }
 
 Status Fragment::for_each_label_run(std::size_t batch, const LabelRunVisitor& visit) const {

@@ -13,6 +13,7 @@
 #include "storage/schema/schemaless.h"
 #include "storage/table/fragment.h"
 #include "storage/table/fragment_columns.h"
+#include "storage/table/fragment_references.h"
 #include "storage/table/fragment_sums.h"
 #include "storage/table/label_counts.h"
 #include "storage/table/row_view.h"
@@ -26,6 +27,7 @@ namespace arrow = columnar::arrow;
 // Bounds the footer to about 15 MiB. Later values of the fragment are stored in their column.
 constexpr std::size_t kFragmentChunksMax = 131'072;
 constexpr std::size_t kUnmeasuredBytesMax = 4'096;
+constexpr std::size_t kValueFileBytesMax = std::size_t{4} << 20U;
 
 arrow::Field required_field(std::string_view name, arrow::TypeId type) {
   return {.name = std::string(name), .type = type, .nullable = false};
@@ -44,6 +46,15 @@ bool is_nullable_vector(const schema::Property& property) {
   return property.type.shape == columnar::Shape::vector && property.type.nullable;
 }
 
+/// The bytes of the texts in a builder; nothing if it holds other values.
+std::optional<std::size_t> text_bytes_in(const arrow::ArrayBuilder& builder) {
+  const arrow::TypeId type = builder.type().id();
+  if (type != arrow::TypeId::utf8 && type != arrow::TypeId::binary) return std::nullopt;
+  return static_cast<const arrow::BytesBuilder&>(builder).value_bytes();
+}
+
+}  // namespace
+
 Status append_property(arrow::ArrayBuilder& builder, const columnar::PropertyType& type,
                        const Value& value) {
   const auto* const vector = value.as<Value::Vector>();
@@ -55,15 +66,6 @@ Status append_property(arrow::ArrayBuilder& builder, const columnar::PropertyTyp
   static_cast<arrow::FixedBuilder<float>&>(list.element()).append(std::span(*vector));
   return list.close();
 }
-
-/// The bytes of the texts in a builder; nothing if it holds other values.
-std::optional<std::size_t> text_bytes_in(const arrow::ArrayBuilder& builder) {
-  const arrow::TypeId type = builder.type().id();
-  if (type != arrow::TypeId::utf8 && type != arrow::TypeId::binary) return std::nullopt;
-  return static_cast<const arrow::BytesBuilder&>(builder).value_bytes();
-}
-
-}  // namespace
 
 arrow::DataType compact_vector_type() {
   return arrow::DataType::list({.name = "item", .type = arrow::TypeId::f32, .nullable = false});
@@ -110,6 +112,10 @@ FragmentWriter::FragmentWriter(Token, arrow::Sink& sink, const schema::RecordTyp
   }
   if (options.with_statistics) statistics_ = std::make_unique<StatisticsBuilder>(type, is_edge);
   if (options.file_bytes != 0) raw_bytes_max_ = options.file_bytes;
+  if (options.store_values && options.batch_rows <= columnar::packed::kColumnRowsMax) {
+    references_ = std::make_unique<ReferenceWriter>(
+        options.store_values, std::min(kValueFileBytesMax, options.batch_bytes / 4));
+  }
 }
 
 FragmentWriter::~FragmentWriter() = default;
@@ -151,9 +157,7 @@ Status FragmentWriter::insert(const RowView& row) {
     } else if (cell.kind == CellView::Kind::kValue) {
       BRAID_TRY(append_value(i, cell.value));
     } else {
-      unmeasured_bytes_ += cell.bytes.size();
-      raw_bytes_ += cell.bytes.size();
-      BRAID_TRY(append_text(builder, cell.bytes));
+      BRAID_TRY(append_bytes(i, cell.bytes, cell.kind == CellView::Kind::kDocument));
     }
   }
   return end_row({}, {}, false);
@@ -174,7 +178,59 @@ Status FragmentWriter::begin_row(std::string_view id, std::string_view src, std:
   return append_text(*builders_[kIdColumn], id);
 }
 
+Status FragmentWriter::append_bytes(std::size_t property, std::string_view bytes,
+                                    bool is_document) {
+  const std::size_t column = leading_columns(is_edge_) + property;
+  unmeasured_bytes_ += bytes.size();
+  std::string shortened;
+  if (references_ != nullptr && bytes.size() + 1 >= columnar::kLargeValueBytes) {
+    if (!type_.is_schemaless) {
+      BRAID_ASSIGN(const Value value,
+                   is_document ? columnar::decode_document(bytes) : Value(std::string(bytes)));
+      return append_value(property, value);
+    }
+    if (is_document) {
+      BRAID_ASSIGN(shortened, references_->document(column, bytes));
+      bytes = shortened;
+    }
+  }
+  raw_bytes_ += bytes.size();
+  return append_text(*builders_[column], bytes);
+}
+
 Status FragmentWriter::append_value(std::size_t property, const Value& value) {
+  const columnar::PropertyType& type = type_.properties[property].type;
+  const std::size_t column = leading_columns(is_edge_) + property;
+  const auto* const object = type_.is_schemaless ? value.as<Value::Object>() : nullptr;
+  if (object != nullptr ? std::ranges::none_of(object->values, columnar::may_be_large)
+                        : type_.is_schemaless || !columnar::may_be_large(value))
+    return append_inline(property, value);
+  if (references_ == nullptr) {
+    Value loaded = value;
+    BRAID_TRY(load_values(loaded));
+    return append_inline(property, loaded);
+  }
+  unmeasured_bytes_ = kUnmeasuredBytesMax;
+  if (object != nullptr) {
+    BRAID_ASSIGN(const std::string document, references_->document(column, *object));
+    raw_bytes_ += document.size();
+    return append_text(*builders_[column], document);
+  }
+  const Blob* const blob = columnar::is_reference(value) ? nullptr : value.as<Blob>();
+  if (!may_have_references(type) || (blob != nullptr && blob->bytes.size() > kInlineBlobBytesMax))
+    return append_inline(property, value);
+  BRAID_ASSIGN(const auto digest, references_->take(column, batch_rows_, value));
+  if (!digest) return append_inline(property, value);
+  raw_bytes_ += sizeof(base::Digest);
+  // The statistics count the nulls and the distinct values of texts.
+  const bool is_text =
+      type.kind == columnar::ScalarKind::string && type.shape != columnar::Shape::list;
+  if (is_text) return append_text(*builders_[column], *digest);
+  builders_[column]->append_null();
+  return Unit{};
+}
+
+Status FragmentWriter::append_inline(std::size_t property, const Value& value) {
   const columnar::PropertyType& type = type_.properties[property].type;
   const std::size_t column = leading_columns(is_edge_) + property;
   unmeasured_bytes_ = kUnmeasuredBytesMax;
@@ -203,12 +259,14 @@ Status FragmentWriter::end_row(Position previous, Position stamp, bool removed) 
   if (++batch_rows_ >= options_.batch_rows || raw_bytes_ >= raw_bytes_max_) return write_batch();
   if (unmeasured_bytes_ < kUnmeasuredBytesMax) return Unit{};
   unmeasured_bytes_ = 0;
-  if (memory_bytes() < options_.batch_bytes) return Unit{};
+  // A reader may copy the values that a batch refers to.
+  const std::uint64_t referred = references_ == nullptr ? 0 : references_->referred_bytes();
+  if (std::max<std::uint64_t>(memory_bytes(), referred) < options_.batch_bytes) return Unit{};
   return write_batch();
 }
 
 std::size_t FragmentWriter::memory_bytes() const {
-  std::size_t sum = 0;
+  std::size_t sum = references_ == nullptr ? 0 : references_->memory_bytes();
   for (const auto& builder : builders_) sum += builder->memory_bytes();
   return sum;
 }
@@ -233,7 +291,14 @@ Status FragmentWriter::write_packed(std::span<const arrow::ArrayPointer> columns
   }
   directory.varint(std::exchange(batch_rows_, 0));
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    BRAID_ASSIGN(const std::string bytes, packed_column(i, columns[i]));
+    arrow::ArrayPointer column = columns[i];
+    if (const std::size_t property = i - leading_columns(is_edge_);
+        references_ != nullptr && property < type_.properties.size()) {
+      BRAID_ASSIGN(column, references_->end_column(
+                               ((batches_ - 1) * columns.size()) + i, i, std::move(column),
+                               type_.is_schemaless ? nullptr : &type_.properties[property].type));
+    }
+    BRAID_ASSIGN(const std::string bytes, packed_column(i, column));
     BRAID_TRY(sink_.append(bytes));
     directory.varint(bytes.size());
     packed_bytes_ += bytes.size();
@@ -248,8 +313,10 @@ Status FragmentWriter::write_batch() {
   if (statistics_ != nullptr) statistics_->add(columns);
   if (batches_++ == 0) {
     is_packed_ =
-        (batch_rows_ >= options_.packed_rows_min || raw_bytes_ >= options_.packed_bytes_min) &&
+        (batch_rows_ >= options_.packed_rows_min || raw_bytes_ >= options_.packed_bytes_min ||
+         (references_ != nullptr && references_->has_any())) &&
         options_.batch_rows <= columnar::packed::kColumnRowsMax;
+    if (!is_packed_) references_ = nullptr;
     if (is_packed_ && type_.is_schemaless) labels_ = std::make_unique<LabelCounts>();
   }
   if (labels_ != nullptr)
@@ -306,6 +373,13 @@ Result<FragmentSummary> FragmentWriter::finish() {
   if (statistics_ != nullptr) {
     footer.emplace_back(kFragmentStatisticsKey,
                         encode_checked(encode_statistics(std::move(*statistics_).finish(), type_)));
+  }
+  if (references_ != nullptr) {
+    BRAID_ASSIGN(const auto listed, std::move(*references_).finish(chunked_));
+    if (listed) {
+      footer.front().second += kReferringFormatSuffix;
+      footer.emplace_back(kFragmentReferencesKey, encode_checked(*listed));
+    }
   }
   if (!chunked_.empty()) {
     footer.front().second += kChunkedFormatSuffix;

@@ -174,27 +174,34 @@ Result<bool> Image::never_written(TableId table) const {
   return never;
 }
 
-Result<StoredRow> Image::read(TableId table, const RowPointer& pointer) const {
-  if (const auto* pinned = std::get_if<FragmentPointer>(&pointer.place)) {
-    BRAID_ASSIGN(FragmentRow row, pinned->fragment->read(pinned->place));
-    return StoredRow{pointer.stamp, std::move(row.row)};
-  }
-  BRAID_ASSIGN(const auto changes, source_->changes_at(pointer.stamp));
+Result<RowImage> Image::row_in_record(TableId table, Position stamp, RowPlace place) const {
+  BRAID_ASSIGN(const auto changes, source_->changes_at(stamp));
   const schema::RecordType* type = type_of(*schema_, table);
   BRAID_ASSERT(type != nullptr);
   const bool is_edge = schema_->edge_type(table) != nullptr;
   const schema::RecordType* const written =
-      version_ == nullptr ? type : type_of(version_->as_of(pointer.stamp).catalog->schema(), table);
-  if (written == nullptr) return lost_row({}, pointer.stamp);
-  BRAID_ASSIGN(RowChange change,
-               decode_row_at(*changes, std::get<RowPlace>(pointer.place), *written, is_edge));
-  return StoredRow{pointer.stamp, convert_row(std::move(change.row), *written, *type)};
+      version_ == nullptr ? type : type_of(version_->as_of(stamp).catalog->schema(), table);
+  if (written == nullptr) return lost_row({}, stamp);
+  BRAID_ASSIGN(RowChange change, decode_row_at(*changes, place, *written, is_edge));
+  return convert_row(std::move(change.row), *written, *type);
 }
 
-Result<std::optional<StoredRow>> Image::row(TableId table, std::string_view id) const {
+Result<StoredRow> Image::read(TableId table, const RowPointer& pointer, Reading reading) const {
+  if (const auto* pinned = std::get_if<FragmentPointer>(&pointer.place)) {
+    BRAID_ASSIGN(FragmentRow row, pinned->fragment->read(pinned->place, reading, pointer.stamp));
+    return StoredRow{pointer.stamp, std::move(row.row)};
+  }
+  BRAID_ASSIGN(RowImage row,
+               row_in_record(table, pointer.stamp, std::get<RowPlace>(pointer.place)));
+  BRAID_TRY(resolve(table, row, reading));
+  return StoredRow{pointer.stamp, std::move(row)};
+}
+
+Result<std::optional<StoredRow>> Image::row(TableId table, std::string_view id,
+                                            Reading reading) const {
   BRAID_ASSIGN(const auto pointer, find(table, id));
   if (!pointer) return std::optional<StoredRow>();
-  BRAID_ASSIGN(StoredRow row, read(table, *pointer));
+  BRAID_ASSIGN(StoredRow row, read(table, *pointer, reading));
   if (row.row.id != id) return lost_row(id, pointer->stamp);
   return std::optional(std::move(row));
 }

@@ -169,11 +169,16 @@ class Image {
 
   /// Where the row is, without reading it; nullopt if there is none.
   Result<std::optional<RowPointer>> find(TableId table, std::string_view id) const;
-  Result<std::optional<StoredRow>> row(TableId table, std::string_view id) const;
+  Result<std::optional<StoredRow>> row(TableId table, std::string_view id,
+                                       Reading reading = Reading::kValues) const;
   /// True if the table never had a row here: neither delta rows nor fragments. One seek a step.
   Result<bool> never_written(TableId table) const;
   /// The row that a pointer of find() means.
-  Result<StoredRow> read(TableId table, const RowPointer& pointer) const;
+  Result<StoredRow> read(TableId table, const RowPointer& pointer,
+                         Reading reading = Reading::kValues) const;
+  /// Finds the large values that a row of a record refers to. Requires: the image shows that
+  /// version of the row, or the one that it replaces.
+  Status resolve(TableId table, RowImage& row, Reading reading = Reading::kValues) const;
   /// Id of the row whose unique tuple this is.
   Result<std::optional<std::string>> unique_holder(TableId table, std::uint32_t constraint,
                                                    std::string_view tuple) const;
@@ -229,6 +234,9 @@ class Image {
 
  private:
   friend class FoldBuilder;
+  class ValueFinder;
+  /// The row of a record, with its references as they are stored.
+  Result<RowImage> row_in_record(TableId table, Position stamp, RowPlace place) const;
   Result<bool> has_visible_endpoints(const schema::EdgeType& type, std::string_view src,
                                      std::string_view dst) const;
   /// The newest entry of the prefixes that `prefix_on` makes, along the lineage.

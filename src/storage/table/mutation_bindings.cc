@@ -4,6 +4,7 @@
 #include <array>
 #include <unordered_map>
 
+#include "storage/table/large_values.h"
 #include "storage/table/mutation_builder.h"
 
 namespace braid::table {
@@ -146,6 +147,7 @@ class MutationBuilder::Binding final : public FinalRows {
     BRAID_ASSIGN(auto stored, image_.row(table.type->id, id));
     const Row edge = enter(table, id, std::move(stored));
     if (RowChange* const edited = edit_of(table, id)) {
+      BRAID_TRY(load_hashed_values(*table.type, &edited->row, &edge.before.row));
       builder_.hash_.replace(*table.type, true, &edited->row, &edge.before.row);
       edited->row = {};
       with_taken_edits_.insert(table.type->id);
@@ -160,7 +162,7 @@ class MutationBuilder::Binding final : public FinalRows {
     BRAID_ASSIGN(const Row edge, enter_edge(table, change.id));
     edge.before.ordinal = kDerivedOrdinal;
     if (!change.edge) {
-      builder_.take_away(table, edge);
+      BRAID_TRY(builder_.take_away(table, edge));
       return Unit{};
     }
     if (edge.before.is_out_of_hash) {

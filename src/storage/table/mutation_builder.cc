@@ -16,6 +16,7 @@
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/endpoint_ids.h"
 #include "storage/table/kept_keys.h"
+#include "storage/table/large_values.h"
 #include "storage/table/numbered_rows.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/stored_vectors.h"
@@ -113,13 +114,14 @@ Status MutationBuilder::expect(TableId table_id, std::size_t rows, std::size_t e
 }
 
 Result<std::optional<StoredRow>> MutationBuilder::stored_row(const Table& table,
-                                                             std::string_view id) const {
-  if (table.stored == nullptr) return image_.row(table.type->id, id);
+                                                             std::string_view id,
+                                                             Reading reading) const {
+  if (table.stored == nullptr) return image_.row(table.type->id, id, reading);
   const RowNumber number = table.stored->find(id);
   BRAID_TRY(table.stored->base()->damage());
   if (number == kNoRow) return std::optional<StoredRow>();
-  if (table.stored->delta(number) != nullptr) return image_.row(table.type->id, id);
-  BRAID_ASSIGN(StoredRow stored, table.stored->base()->read(number));
+  if (table.stored->delta(number) != nullptr) return image_.row(table.type->id, id, reading);
+  BRAID_ASSIGN(StoredRow stored, table.stored->base()->read(number, reading));
   return std::optional(std::move(stored));
 }
 
@@ -147,11 +149,13 @@ MutationBuilder::Row MutationBuilder::enter(Table& table, std::string_view id,
 }
 
 // T17: from the image only what no statement has looked at.
-Result<MutationBuilder::Row> MutationBuilder::row_of(Table& table, std::string_view id) {
+Result<MutationBuilder::Row> MutationBuilder::row_of(Table& table, std::string_view id,
+                                                     Reading reading) {
   BRAID_TRY(step());
   if (const auto row = known(table, id)) return *row;
-  BRAID_ASSIGN(auto stored, stored_row(table, id));
+  BRAID_ASSIGN(auto stored, stored_row(table, id, reading));
   const bool is_there = stored.has_value();
+  if (is_there) BRAID_TRY(load_checked_values(image_.schema(), *table.type, stored->row));
   const Row row = enter(table, id, std::move(stored));
   if (is_there) row.now = row.before.row;
   return row;
@@ -283,9 +287,9 @@ Status MutationBuilder::remove_all(TableId table_id, std::span<const std::string
   Nodes gone;
   for (const std::string& id : ids) {
     read_key(table_id, id);
-    BRAID_ASSIGN(const Row row, row_of(table, id));
+    BRAID_ASSIGN(const Row row, row_of(table, id, Reading::kReferences));
     if (!row.now) continue;
-    take_away(table, row);
+    BRAID_TRY(take_away(table, row));
     gone.push_back(id);
   }
   if (table.is_edge || gone.empty()) return Unit{};
@@ -300,18 +304,20 @@ Status MutationBuilder::remove_all(TableId table_id, std::span<const std::string
   return Unit{};
 }
 
-void MutationBuilder::take_away(Table& table, Row row) {
+Status MutationBuilder::take_away(Table& table, Row row) {
   row.now.reset();
   table.removed += 1;
-  if (row.before.stamp == Position{} || row.before.is_out_of_hash) return;
+  if (row.before.stamp == Position{} || row.before.is_out_of_hash) return Unit{};
   if (plan_ != nullptr && table.is_edge) {
     std::ranges::move(PlanBinder::links_of(*plan_, *table.type, row.before.row),
                       std::back_inserter(removed_links_));
   }
   // Many may go: of what is gone, only where it was is kept.
+  BRAID_TRY(load_hashed_values(*table.type, &row.before.row, nullptr));
   hash_.replace(*table.type, table.is_edge, &row.before.row, nullptr);
   row.before.row.values = {};
   row.before.is_out_of_hash = true;
+  return Unit{};
 }
 
 Status MutationBuilder::remove_edges(const schema::EdgeType& type, const Directions& directions,
@@ -328,7 +334,7 @@ Status MutationBuilder::remove_edges(const schema::EdgeType& type, const Directi
   for (const Direction direction : directions) {
     for (const std::string_view node : nodes) {
       BRAID_TRY(step());
-      remove_new_edges(edges, node, direction);
+      BRAID_TRY(remove_new_edges(edges, node, direction));
       if (!by_node) continue;
       read_edges(type.id, node, direction);
     }
@@ -348,13 +354,14 @@ Status MutationBuilder::remove_edges(const schema::EdgeType& type, const Directi
   return Unit{};
 }
 
-void MutationBuilder::remove_new_edges(Table& edges, std::string_view node, Direction direction) {
+Status MutationBuilder::remove_new_edges(Table& edges, std::string_view node, Direction direction) {
   const auto [begin, end] = edges.new_edges[direction == Direction::kOut ? 0 : 1].equal_range(node);
   for (auto edge = begin; edge != end; ++edge) {
     const Row row = row_at(edges, edge->second);
     // One that was removed and made again may have other ends by now.
-    if (row.now && end_of(*row.now, direction) == node) take_away(edges, row);
+    if (row.now && end_of(*row.now, direction) == node) BRAID_TRY(take_away(edges, row));
   }
+  return Unit{};
 }
 
 Status MutationBuilder::remove_stored_edges(Table& edges, std::string_view node,
@@ -366,11 +373,11 @@ Status MutationBuilder::remove_stored_edges(Table& edges, std::string_view node,
     if (row && !row->now) return Unit{};
     read_key(table, edge.id);
     if (row) {
-      take_away(edges, *row);
+      BRAID_TRY(take_away(edges, *row));
       return Unit{};
     }
     BRAID_ASSIGN(StoredRow stored, image_.read(table, edge.pointer));
-    take_away(edges, enter(edges, edge.id, std::move(stored)));
+    BRAID_TRY(take_away(edges, enter(edges, edge.id, std::move(stored))));
     return Unit{};
   });
 }
@@ -388,7 +395,7 @@ Status MutationBuilder::remove_by_scan(Table& edges, const Directions& direction
     const auto row = known(edges, edge.row.id);
     if (row && !row->now) return Unit{};
     read_key(table, edge.row.id);
-    take_away(edges, row ? *row : enter(edges, edge.row.id, edge));
+    BRAID_TRY(take_away(edges, row ? *row : enter(edges, edge.row.id, edge)));
     return Unit{};
   };
   return image_.whole().scan(table, remove);
@@ -424,6 +431,7 @@ Status MutationBuilder::settle(Table& table, Row row, PendingRows::Table& out) {
       marker_.add_row(type, std::move(note->second), *now, before.stamp);
     }
     if (!is_changed) return Unit{};
+    BRAID_TRY(load_hashed_values(type, was_there ? &before.row : nullptr, &*now));
     hash_.replace(type, table.is_edge, was_there ? &before.row : nullptr, &*now);
     if (was_there && all_unique_tuples(type, before.row) != all_unique_tuples(type, *now))
       table.changes_tuples = true;

@@ -72,17 +72,18 @@ class MutationBuilder {
   /// Sets the assigned properties, by index; null clears. `constraint_violation` {constraint: key}
   /// for another value of a member of the row's key, `type_error`, `not_found`.
   /// `named`, unless null, has the properties that the client set. Otherwise, assigning the column
-  /// of a schemaless row's properties sets all of them.
+  /// of a schemaless row's properties sets all of them. `reading` says what pending() may show.
   Status update(TableId table, std::string_view id,
                 const std::vector<std::pair<std::size_t, Value>>& assigned,
-                const std::vector<std::string>* named = nullptr);
+                const std::vector<std::string>* named = nullptr,
+                Reading reading = Reading::kValues);
   /// What edit() changes.
   struct Edit {
     /// As for update().
     std::vector<std::pair<std::size_t, Value>> assigned;
     /// Single properties of a schemaless row, ascending. Null removes one.
     std::vector<std::pair<std::string_view, Value>> members;
-    /// The row in the image, if the caller has found it already.
+    /// The row in the image, if the caller has found it already. It may have references.
     std::optional<StoredRow> stored;
   };
   /// As update(), but in place: it takes the values, and neither copies nor compares the others.
@@ -178,13 +179,14 @@ class MutationBuilder {
   Status step();
   Status assign_vectors(NodeWrite write);
   static Row row_at(Table& table, std::size_t position);
-  Result<std::optional<StoredRow>> stored_row(const Table& table, std::string_view id) const;
+  Result<std::optional<StoredRow>> stored_row(const Table& table, std::string_view id,
+                                              Reading reading) const;
   /// The row if a statement has looked at it.
   static std::optional<Row> known(Table& table, std::string_view id);
   /// Notes how the image has a row that no statement has looked at; `now` is left to the caller.
   static Row enter(Table& table, std::string_view id, std::optional<StoredRow> stored);
   /// The row, from the image when it is first asked for.
-  Result<Row> row_of(Table& table, std::string_view id);
+  Result<Row> row_of(Table& table, std::string_view id, Reading reading = Reading::kValues);
   /// row_of() for the id of a row that is about to be inserted.
   Result<Row> claim_id(Table& table, const RowWrite& write, std::string_view id);
   /// What a row is that takes the id of a removed one.
@@ -193,13 +195,13 @@ class MutationBuilder {
   Status put(Table& table, Row found, RowWrite& write, RowImage& made, Successor successor);
   /// A row that was removed comes back: its values count again.
   Status bring_back(const Table& table, Before& before);
-  void take_away(Table& table, Row row);
+  Status take_away(Table& table, Row row);
 
   // The edges that nodes have which go.
   /// `directions`: in which the type's edges may lie from such a node.
   Status remove_edges(const schema::EdgeType& type, const Directions& directions,
                       const Nodes& nodes, bool by_node);
-  void remove_new_edges(Table& edges, std::string_view node, state::Direction direction);
+  Status remove_new_edges(Table& edges, std::string_view node, state::Direction direction);
   Status remove_stored_edges(Table& edges, std::string_view node, state::Direction direction);
   Status remove_by_scan(Table& edges, const Directions& directions, const Nodes& nodes);
   /// Whether to go over all edges is less than so many look-ups of a node's.

@@ -12,6 +12,7 @@
 #include "storage/table/effects.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/kept_keys.h"
+#include "storage/table/large_values.h"
 #include "storage/table/mutation_builder.h"
 #include "storage/table/schemaless_row.h"
 
@@ -103,11 +104,11 @@ Status MutationBuilder::check_update(const schema::RecordType& type, const RowIm
 
 Status MutationBuilder::update(TableId table_id, std::string_view id,
                                const std::vector<std::pair<std::size_t, Value>>& assigned,
-                               const std::vector<std::string>* named) {
+                               const std::vector<std::string>* named, Reading reading) {
   Table& table = table_of(table_id);
   const schema::RecordType& type = *table.type;
   read_key(table_id, id);
-  BRAID_ASSIGN(const Row row, row_of(table, id));
+  BRAID_ASSIGN(const Row row, row_of(table, id, reading));
   if (!row.now) return no_row_to_update(type, id);
   note_assigned(table, row, assigned, named);
   std::vector<std::pair<std::size_t, Value>> with_vectors;
@@ -137,6 +138,9 @@ Result<bool> MutationBuilder::edit_values(const Table& table, RowImage& row, Edi
     BRAID_TRY(check_update(type, row, index, value));
     if (value.is_null()) value = type.properties[index].default_value;
     if (columnar::same_value(row.values[index], value)) continue;
+    if (columnar::is_reference(row.values[index])) {
+      BRAID_ASSIGN(row.values[index], load_value(row.values[index]));  // the hash loses it
+    }
     note_change(type, row, index, value, note);
     hash_.note_edit(type, table.is_edge, row, index, false);
     row.values[index] = std::move(value);
@@ -169,10 +173,11 @@ Result<std::uint64_t> MutationBuilder::edit(TableId table_id, std::string_view i
   read_key(table_id, id);
   std::optional<StoredRow>& stored = changes.stored;
   if (!stored) {
-    BRAID_ASSIGN(stored, stored_row(table, id));
+    BRAID_ASSIGN(stored, stored_row(table, id, Reading::kReferences));
   }
   if (!stored || known(table, id)) return no_row_to_update(*table.type, id);
   RowImage& row = stored->row;
+  BRAID_TRY(load_checked_values(image_.schema(), *table.type, row));
   const std::string tuples = all_unique_tuples(*table.type, row);
   RowNote note = note_of_edit(*table.type, changes);
   BRAID_ASSIGN(const bool has_new_values, edit_values(table, row, changes, note));

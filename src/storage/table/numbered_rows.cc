@@ -8,6 +8,7 @@
 #include "base/budget/budget.h"
 #include "base/util/assert.h"
 #include "base/util/hash.h"
+#include "storage/table/large_values.h"
 #include "storage/table/written_rows.h"
 
 namespace braid::table {
@@ -21,6 +22,28 @@ std::uint32_t added_id_bucket(std::string_view id) {
 }
 
 }  // namespace
+
+struct NumberedRows::WholeRow {
+  env::Mutex mutex;
+  std::optional<RowImage> row BRAID_GUARDED_BY(mutex);
+  env::CacheCharge charge BRAID_GUARDED_BY(mutex);
+};
+
+Result<const RowImage*> NumberedRows::whole_delta(RowNumber row) const {
+  const RowImage* const stored = delta(row);
+  if (stored == nullptr || deltas_[row]->whole == nullptr) return stored;
+  WholeRow& whole = *deltas_[row]->whole;
+  const env::Lock lock(whole.mutex);
+  if (!whole.row) {
+    RowImage loaded = *stored;
+    BRAID_TRY(load_values(loaded));
+    std::size_t bytes = 0;
+    for (const Value& value : loaded.values) bytes += base::memory_of(value);
+    whole.charge.resize(bytes);
+    return &whole.row.emplace(std::move(loaded));
+  }
+  return &*whole.row;
+}
 
 NumberedRows::NumberedRows(std::shared_ptr<const FragmentRows> base)
     : base_(std::move(base)),
@@ -89,9 +112,11 @@ Status NumberedRows::apply(const Image& image, TableId table, WrittenRow written
   std::size_t bytes = 2 * sizeof(Delta);
   delta->is_live = written.place && !is_stale;
   if (delta->is_live) {
-    BRAID_ASSIGN(StoredRow read, image.read(table, {written.stamp, *written.place}));
+    BRAID_ASSIGN(StoredRow read,
+                 image.read(table, {written.stamp, *written.place}, Reading::kReferences));
     delta->row = std::move(read.row);
     delta->stamp = read.stamp;
+    if (has_references(delta->row)) delta->whole = std::make_shared<WholeRow>();
     bytes += delta->row.id.size() + delta->row.src.size() + delta->row.dst.size();
     for (const Value& value : delta->row.values) bytes += base::memory_of(value);
   } else {
@@ -118,7 +143,9 @@ void NumberedRows::put(RowNumber row, std::shared_ptr<const Delta> delta) {
 
 void NumberedRows::edit(RowNumber row, RowImage image, bool is_live) {
   const RowNumber next = deltas_[row] == nullptr ? 0 : deltas_[row]->next_in_bucket;
-  put(row, std::make_shared<const Delta>(Delta{std::move(image), is_live, next}));
+  auto whole = has_references(image) ? std::make_shared<WholeRow>() : nullptr;
+  put(row, std::make_shared<const Delta>(
+               Delta{std::move(image), is_live, next, {}, {}, std::move(whole)}));
 }
 
 NumberedRows::Pointer NumberedRows::restricted(std::shared_ptr<const FragmentRows> base,

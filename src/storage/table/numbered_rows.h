@@ -70,11 +70,15 @@ class NumberedRows {
   std::uint64_t live_word(std::uint32_t word) const {
     return (word < live_words_.size() ? live_words_[word] : ~std::uint64_t{0}) ^ flipped_[word];
   }
-  /// The row as a whole if it is a live unflushed row; otherwise nullptr.
+  /// The row if it is a live unflushed row; otherwise nullptr. The large values that an update has
+  /// kept are references (large_values.h).
   const RowImage* delta(RowNumber row) const {
     const Delta* const found = deltas_[row].get();
     return found != nullptr && found->is_live ? &found->row : nullptr;
   }
+  /// As delta(), with the values of the references. They are read once, and live as long as the
+  /// row.
+  Result<const RowImage*> whole_delta(RowNumber row) const;
   /// Requires: delta(row), and no edit().
   Position delta_stamp(RowNumber row) const { return deltas_[row]->stamp; }
   /// The first row in [from, until) that an unflushed write inserted, updated or removed; otherwise
@@ -107,6 +111,7 @@ class NumberedRows {
   bool keeps_numbers_of(const NumberedRows& earlier) const;
 
  private:
+  struct WholeRow;
   struct Delta {
     /// Only the id unless it is live.
     RowImage row;
@@ -115,6 +120,8 @@ class NumberedRows {
     RowNumber next_in_bucket = 0;
     env::CacheCharge charge = {};
     Position stamp = {};
+    /// Null unless the row has references.
+    std::shared_ptr<WholeRow> whole = nullptr;
   };
   using Deltas = RowMap<std::shared_ptr<const Delta>>;
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/table/large_values.h"
 #include "storage/table/piece_writer.h"
 
 namespace braid::table {
@@ -26,7 +27,15 @@ Status copy_kept_rows(const std::shared_ptr<const Fragment>& rows,
     if (dropped != request.dropped.end() && *dropped == cursor.ordinal()) {
       ++dropped;
     } else {
-      BRAID_ASSIGN(FragmentRow row, cursor.row());
+      BRAID_ASSIGN(FragmentRow row, cursor.row(Reading::kReferences));
+      BRAID_TRY(
+          for_each_large(*request.type, row.row, [&](const LargeCell&, Value& value) -> Status {
+            if (columnar::is_reference(value) &&
+                request.replaced_files.contains(place_of(value).file)) {
+              BRAID_ASSIGN(value, load_value(value));
+            }
+            return Unit{};
+          }));
       if (request.stamp) row = {std::move(row.row), {}, row.stamp.value_or(*request.stamp), false};
       BRAID_ASSIGN(FragmentTarget* const piece, pieces.next_row(format));
       BRAID_TRY(piece->append(row));

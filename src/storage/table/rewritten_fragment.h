@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,8 @@ class RewrittenFragment {
     std::optional<Position> stamp;
     /// Of all fragments of the table, with this one.
     std::uint64_t table_bytes = 0;
+    /// The values in these files get new ones. The copy shares the other value files.
+    std::set<ValueFileName> replaced_files = {};
   };
 
   /// Verifies the digest of the fragment first, so that the copy does not give damage a digest.

@@ -189,7 +189,7 @@ Status mark_newly_ruled(const Image& image, std::uint64_t salt, const ChangeSet&
         if (!image.schema().is_schemaless()) continue;
         const std::vector<std::string> labels = labels_or_type(change.row);
         if (image.filter()->scope(changed.table, &labels).empty()) continue;
-        BRAID_ASSIGN(before, image.whole().row(changed.table, change.row.id));
+        BRAID_ASSIGN(before, image.whole().row(changed.table, change.row.id, Reading::kReferences));
       }
       std::string items =
           newly_ruled_labels(image, changed.table, before ? &before->row : nullptr, change.row);

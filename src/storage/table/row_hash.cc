@@ -5,6 +5,7 @@
 
 #include "base/util/assert.h"
 #include "base/value/document.h"
+#include "base/value/large_value.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/conflict_terms.h"
@@ -15,6 +16,11 @@ std::uint64_t content_hash_salt(const GraphId& graph) {
   const base::Digest digest = base::sha256({"braid content hash 1\n", graph.to_string()});
   base::ByteReader reader(base::as_view(digest));
   return reader.u64();
+}
+
+bool hashes_digests(const schema::RecordType& type) {
+  return type.is_schemaless && type.properties[schema::kPropertiesProperty].id <
+                                   type.properties[schema::kLabelsProperty].id;
 }
 
 void RowHash::begin(const schema::RecordType& type) {
@@ -78,6 +84,14 @@ void RowHash::add_cell(std::size_t property, const base::Hash128& change) {
 
 base::Hash128 RowHash::hash_cell(std::size_t property, const Value& value) {
   const schema::Property& declared = type_->properties[property];
+  BRAID_ASSERT(!columnar::is_reference(value));
+  if (const auto* const object = value.as<Value::Object>();
+      object != nullptr && hashes_digests(*type_) &&
+      std::ranges::any_of(object->values, columnar::may_be_large)) {
+    const std::string stored = columnar::encode_stored_document(value);
+    std::string scratch;
+    return cells_.hash_text(declared.id, columnar::encoding_with_digests(stored, scratch));
+  }
   if (declared.type.kind != columnar::ScalarKind::json || value.is_null())
     return cells_.hash(declared.id, value);
   return cells_.hash_text(declared.id, columnar::encode_document(value));
@@ -109,7 +123,11 @@ void RowHash::insert(const schema::RecordType& type, bool is_edge, const RowView
       case CellView::Kind::kText: add_cell(i, cells_.hash_text(property, cell.bytes)); break;
       case CellView::Kind::kDocument: {
         std::string scratch;
-        add_cell(i, cells_.hash_text(property, columnar::plain_encoding(cell.bytes, scratch)));
+        const bool has_digests =
+            cell.bytes.size() > columnar::kLargeValueBytes && hashes_digests(type);
+        add_cell(i, cells_.hash_text(
+                        property, has_digests ? columnar::encoding_with_digests(cell.bytes, scratch)
+                                              : columnar::plain_encoding(cell.bytes, scratch)));
         break;
       }
       case CellView::Kind::kInt32:

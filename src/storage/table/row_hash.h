@@ -22,6 +22,10 @@ struct RowView;
 /// The salt of a graph's content hashes; a function of its id.
 std::uint64_t content_hash_salt(const GraphId& graph);
 
+/// Whether the hash of a schemaless row covers its large values by their digests. That is so in the
+/// tables that format 15 or a later one has made, which record it in the order of their column ids.
+bool hashes_digests(const schema::RecordType& type);
+
 /// Whether a schema change drops the type (`after` is null) or one of its properties.
 bool drops_values(const schema::RecordType& before, const schema::RecordType* after);
 

@@ -13,6 +13,7 @@
 #include "base/value/instant.h"
 #include "base/value/integer_id.h"
 #include "base/value/value_codec.h"
+#include "storage/table/large_values.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::table {
@@ -85,6 +86,9 @@ void LookupKey::add_integer(CellName name, std::int64_t number) {
 }
 
 void LookupKey::add(CellName name, const Value& value) {
+  if (columnar::is_reference(value)) {
+    if (const Result<Value> loaded = load_value(value)) return add(name, *loaded);
+  }
   if (const auto* const text = value.as<std::string>(); text && value.tag() == Value::Tag::kNone)
     return add_text(name, *text);
   base::ByteWriter out;

@@ -243,9 +243,10 @@ const RowBlock& FragmentRows::block_of(RowNumber row) const {
   return *std::prev(behind);
 }
 
-Result<StoredRow> FragmentRows::read(RowNumber row) const {
+Result<StoredRow> FragmentRows::read(RowNumber row, Reading reading) const {
   const RowBlock& block = block_of(row);
-  BRAID_ASSIGN(FragmentRow stored, block.source->read({block.batch, row - block.first}));
+  const FragmentPlace place{block.batch, row - block.first};
+  BRAID_ASSIGN(FragmentRow stored, block.source->read(place, reading, block.pinned));
   return StoredRow{stored.stamp.value_or(block.pinned), std::move(stored.row)};
 }
 

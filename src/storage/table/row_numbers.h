@@ -145,7 +145,7 @@ class FragmentRows {
   std::uint64_t live_count() const { return live_count_; }
   std::string_view id(RowNumber row) const;
   Position stamp(RowNumber row) const;
-  Result<StoredRow> read(RowNumber row) const;
+  Result<StoredRow> read(RowNumber row, Reading reading = Reading::kValues) const;
 
   /// The newest row of the id, live or not; kNoRow if there is none. Uses binary search until
   /// the lookups have cost as much as building a hash table.

@@ -11,6 +11,7 @@
 
 #include "base/temporal/text.h"
 #include "base/value/float_list.h"
+#include "base/value/large_value.h"
 #include "base/value/point.h"
 
 namespace braid::table {
@@ -146,6 +147,10 @@ void put_list(std::string& out, const Elements& elements, std::size_t size_max) 
 }  // namespace
 
 void append_sort_key(std::string& out, const Value& value, std::size_t size_max) {
+  if (columnar::is_reference(value)) {
+    out.append(columnar::reference_in(value).head);
+    return;
+  }
   if (const auto* const text = value.as<std::string>()) {
     if (value.tag() != Value::Tag::kNone) return put_tagged(out, value.tag(), *text);
     return append_text_key(out, std::string_view(*text).substr(0, size_max));

@@ -9,6 +9,7 @@
 #include "storage/state/keys.h"
 #include "storage/state/registry.h"
 #include "storage/table/kept_keys.h"
+#include "storage/table/large_values.h"
 #include "txn/commit/replay.h"
 
 namespace braid::commit {
@@ -39,6 +40,7 @@ Result<bool> prepare_inline(PreparedChange& change, const table::Image& image, e
   BRAID_ASSIGN(change.built, change.build(image));
   if (!change.built.moved.empty()) change.revision.moved_edges = moved_edges_of(change.built.moved);
   finish_footprint(change, image);
+  BRAID_TRY(table::refer_to_replaced_rows(image, change.schema(image), change.built.changes));
   change.encoded = {};
   change.changes_section = {};
   if (change.built.changes.row_count() > budget.rows_max) return false;

@@ -12,6 +12,7 @@
 #include "base/value/number.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/evolution.h"
+#include "storage/table/large_values.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/finders.h"
 #include "txn/history/history.h"
@@ -130,7 +131,10 @@ struct RowTracer::RowVersion {
   TracedValues values;
 
   Status read(const table::Image& image) {
-    BRAID_ASSIGN(const auto stored, image.row(type->id, id));
+    // Values are converted only if the type has changed.
+    const auto reading =
+        type->layout() == shown->layout() ? table::Reading::kReferences : table::Reading::kValues;
+    BRAID_ASSIGN(const auto stored, image.row(type->id, id, reading));
     if (!stored) return Unit{};
     exists = true;
     stamp = stored->stamp;
@@ -400,6 +404,7 @@ Result<std::vector<BlamedValue>> RowTracer::blame(schema::TypeRef type, const st
       finders_ = std::make_shared<Finders>(store_, root_, past.branch, false);
     }
   }
+  for (BlamedValue& each : values) BRAID_TRY(table::load_values(each.value));
   BRAID_TRY(finders_->add(type, id, values));
   return values;
 }
@@ -459,6 +464,8 @@ Result<std::vector<ValueChange>> RowTracer::changes(schema::TypeRef type, const 
     for (auto& [key, value] : after.values) {
       if (has_traced_value(before.values, key, value)) continue;
       Value old = before.values.contains(key) ? before.values.at(key) : Value();
+      BRAID_TRY(table::load_values(old));
+      BRAID_TRY(table::load_values(value));
       BRAID_TRY(memory.grow(sizeof(ValueChange) + base::memory_of(old) + base::memory_of(value) +
                             step->memory.bytes()));
       found.push_back({kind, traced_name(key), std::move(old), std::move(value), step->commit});

@@ -58,8 +58,13 @@ struct CommitView {
   table::Image image;
   /// The rows that the image has beyond the commit, on a private fork.
   std::span<const table::ChangeSet> uncommitted = {};
+  /// The schema of those rows, if it is not that of the commit.
+  std::shared_ptr<const table::SchemaVersion> uncommitted_version = nullptr;
 
-  const table::SchemaVersion& version() const { return *root->catalogs->at(branch.catalog); }
+  const table::SchemaVersion& version() const {
+    return uncommitted_version != nullptr ? *uncommitted_version
+                                          : *root->catalogs->at(branch.catalog);
+  }
 };
 /// `history_reclaimed` if the commit is no longer readable.
 Result<CommitView> view_of(const Store& store, const manifest::Root& present,

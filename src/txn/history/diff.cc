@@ -8,6 +8,7 @@
 #include "base/value/base64.h"
 #include "base/value/convert.h"
 #include "base/value/value_codec.h"
+#include "storage/table/large_values.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/history.h"
@@ -29,7 +30,8 @@ Result<std::optional<table::RowImage>> row_at(const table::Image& image, schema:
                                               const std::optional<table::RowPointer>& pointer,
                                               const std::string& id) {
   if (!pointer) return std::optional<table::RowImage>();
-  BRAID_ASSIGN(table::StoredRow stored, image.read(type->id, *pointer));
+  BRAID_ASSIGN(table::StoredRow stored,
+               image.read(type->id, *pointer, table::Reading::kReferences));
   if (stored.row.id == id) return std::optional(std::move(stored.row));
   return Error(ErrorCode::corrupt, "the state names a row that the log does not hold")
       .with("id", id)
@@ -456,8 +458,12 @@ Result<std::optional<RowDiff>> DiffCursor::take() {
   if (!found) return std::optional<RowDiff>();
   last_table_ = found->types;
   const auto& [before, after, properties] = *found->types;
-  BRAID_ASSIGN(const auto was, row_at(earlier_.image, before, found->before, found->id));
-  BRAID_ASSIGN(const auto is, row_at(later_.image, after, found->after, found->id));
+  BRAID_ASSIGN(auto was, row_at(earlier_.image, before, found->before, found->id));
+  BRAID_ASSIGN(auto is, row_at(later_.image, after, found->after, found->id));
+  if (was && is && before->layout() == after->layout())
+    BRAID_TRY(table::load_values(*after.record, *was, *is));
+  if (was) BRAID_TRY(table::load_values(*was));
+  if (is) BRAID_TRY(table::load_values(*is));
   std::optional<RowDiff> row =
       compare_rows({before, was ? &*was : nullptr}, {after, is ? &*is : nullptr}, properties);
   if (!row) {

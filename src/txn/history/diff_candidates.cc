@@ -449,7 +449,7 @@ bool WrittenRows::needs_scan(schema::TypeRef from, schema::TypeRef to) const {
   if (common_ == nullptr) return false;
   if (to_->image.may_hide(to->id) || (from && from_->image.may_hide(from->id))) {
     // Under another schema, the same rules may select other rows.
-    if (from_->branch.catalog != to_->branch.catalog) return true;
+    if (from_->version().position != to_->version().position) return true;
     if (to.is_edge && !unknown_.empty()) return true;
   }
   return has_replaced_values(from, to);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "storage/table/conversion_point.h"
+#include "storage/table/large_values.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/history/history.h"
@@ -92,7 +93,9 @@ Result<std::optional<table::RowChange>> change_in(const Store& store, const mani
   BRAID_ASSIGN(table::ChangeSet changes, commit::inline_rows_of(read.record, *schema));
   for (table::TableChanges& written : changes.tables) {
     for (table::RowChange& change : written.rows) {
-      if (written.table == table && change.row.id == id) return std::optional(std::move(change));
+      if (written.table != table || change.row.id != id) continue;
+      BRAID_TRY(load_values_of(store, root, read, table, change.row));
+      return std::optional(std::move(change));
     }
   }
   return std::optional<table::RowChange>();

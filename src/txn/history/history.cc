@@ -11,6 +11,7 @@
 #include "storage/state/keys.h"
 #include "storage/state/registry.h"
 #include "storage/table/change_set.h"
+#include "storage/table/large_values.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/effect_secret.h"
@@ -215,6 +216,14 @@ bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& m
   return std::any_of(branch.forks.begin(), branch.forks.end(), [&](const manifest::Fork& fork) {
     return fork.branch == meta.branch && position <= fork.position;
   });
+}
+
+Status load_values_of(const Store& store, const manifest::Root& root, const ReadCommit& read,
+                      TableId table, table::RowImage& row) {
+  if (!read.commit.meta || !table::has_references(row)) return Unit{};
+  const manifest::CommitRef commit{read.commit.meta->id, read.record.position};
+  BRAID_ASSIGN(const CommitView view, view_of(store, root, commit));
+  return view.image.whole().resolve(table, row);
 }
 
 Result<ReadCommit> read_commit(const Store& store, Position position) {
@@ -459,7 +468,10 @@ Result<CommitDetail> visit_commit(const Store& store, const manifest::Root& root
   const auto read_rows = [&](std::function<Status(RowChange)> receive) -> Status {
     ShownRows rows(store, schema, before ? &*before : nullptr, std::move(receive));
     for (const table::TableChanges& table : changes.tables) {
-      for (const table::RowChange& change : table.rows) BRAID_TRY(rows.add(table.table, change));
+      for (table::RowChange change : table.rows) {
+        BRAID_TRY(load_values_of(store, root, read, table.table, change.row));
+        BRAID_TRY(rows.add(table.table, change));
+      }
     }
     for (const table::Pin& pin : read.commit.pins)
       BRAID_TRY(append_rows(store.fragments, pin, version.schema(), rows));

@@ -37,6 +37,10 @@ bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& m
 
 /// `corrupt` unless the record is a commit.
 Result<ReadCommit> read_commit(const Store& store, Position position);
+/// Reads the large values that a row of the commit's record refers to. `history_reclaimed` if the
+/// commit has expired.
+Status load_values_of(const Store& store, const manifest::Root& root, const ReadCommit& read,
+                      TableId table, table::RowImage& row);
 Result<ReadCommit> as_commit(const Store& store, log::Record record);
 /// Under row rules it has no `changes`.
 CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCommit& read);

@@ -9,9 +9,11 @@ namespace braid::history {
 Status PropertyTotals::Members::read(const RowColumns& row) {
   std::string_view bytes;
   if (const table::FragmentPointer* const at = row.in_fragment()) {
-    BRAID_ASSIGN(bytes, at->fragment->bytes_at(at->place, schema::kPropertiesProperty, scratch));
+    BRAID_ASSIGN(bytes, at->fragment->bytes_at(at->place, schema::kPropertiesProperty, scratch,
+                                               table::Reading::kReferences));
   } else {
-    BRAID_ASSIGN(const Value document, row.value(schema::kPropertiesProperty));
+    BRAID_ASSIGN(const Value document,
+                 row.value(schema::kPropertiesProperty, table::Reading::kReferences));
     scratch = columnar::encode_stored_document(document);
     bytes = scratch;
   }

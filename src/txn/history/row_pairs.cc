@@ -10,6 +10,7 @@
 #include "base/value/document.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/large_values.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/text_index.h"
 
@@ -69,21 +70,23 @@ Result<RowColumns> RowColumns::of(const table::Image& image, TableId table,
   RowColumns row;
   row.in_fragment_ = std::get_if<table::FragmentPointer>(&pointer.place);
   if (row.in_fragment_ != nullptr) return row;
-  BRAID_ASSIGN(table::StoredRow stored, image.read(table, pointer));
+  BRAID_ASSIGN(table::StoredRow stored, image.read(table, pointer, table::Reading::kReferences));
   row.decoded_ = std::make_unique<const table::RowImage>(std::move(stored.row));
   return row;
 }
 
-Result<Value> RowColumns::value(std::size_t property) const {
-  if (decoded_) return decoded_->values[property];
-  return in_fragment_->fragment->value(in_fragment_->place, property);
+Result<Value> RowColumns::value(std::size_t property, table::Reading reading) const {
+  if (!decoded_) return in_fragment_->fragment->value(in_fragment_->place, property, reading);
+  Value stored = decoded_->values[property];
+  if (reading == table::Reading::kValues) BRAID_TRY(table::load_values(stored));
+  return stored;
 }
 
 Result<bool> RowColumns::is_null(std::size_t property) const {
   if (decoded_) return decoded_->values[property].is_null();
   const auto& [fragment, place] = *in_fragment_;
   if (fragment->chunks_of(place, property) != nullptr) return false;
-  BRAID_ASSIGN(const Value stored, fragment->value(place, property));
+  BRAID_ASSIGN(const Value stored, fragment->value(place, property, table::Reading::kReferences));
   return stored.is_null();
 }
 
@@ -415,7 +418,9 @@ Result<bool> RowPairs::differ_in(std::size_t column, const RowColumns& was, cons
   const bool is_same_kind = table_.before->properties[*paired].type.kind == kind;
   const table::FragmentPointer* const from = was.in_fragment();
   const table::FragmentPointer* const to = is.in_fragment();
-  if (kind == columnar::ScalarKind::json && is_same_kind && from != nullptr && to != nullptr) {
+  if (kind == columnar::ScalarKind::json && is_same_kind && from != nullptr && to != nullptr &&
+      !from->fragment->has_references(from->place.batch, *paired) &&
+      !to->fragment->has_references(to->place.batch, column)) {
     // The encoding of a document is never empty.
     BRAID_ASSIGN(const auto old_bytes,
                  from->fragment->bytes_at(from->place, *paired, earlier_text_));
@@ -428,8 +433,8 @@ Result<bool> RowPairs::differ_in(std::size_t column, const RowColumns& was, cons
     BRAID_ASSIGN(const auto new_bits, to->fragment->integer_at(to->place, column));
     return old_bits != new_bits;
   }
-  const Result<Value> old_value = was.value(*paired);
-  const Result<Value> new_value = is.value(column);
+  const Result<Value> old_value = was.value(*paired, table::Reading::kReferences);
+  const Result<Value> new_value = is.value(column, table::Reading::kReferences);
   if (!old_value || !new_value) return (old_value ? new_value : old_value).error();
   if (is_same_kind) return !columnar::same_value(*old_value, *new_value);
   return !columnar::same_value(columnar::convert_exactly(*old_value, kind), *new_value);

@@ -29,7 +29,7 @@ class RowColumns {
 
   /// Null if the row is in a record.
   const table::FragmentPointer* in_fragment() const { return in_fragment_; }
-  Result<Value> value(std::size_t property) const;
+  Result<Value> value(std::size_t property, table::Reading reading = table::Reading::kValues) const;
   Result<bool> is_null(std::size_t property) const;
   /// An endpoint of an edge. It may point into `scratch`.
   Result<std::string_view> end(table::IdColumn which, std::string& scratch) const;

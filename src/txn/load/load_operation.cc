@@ -112,13 +112,15 @@ class LoadAttempts {
   /// Lets a refresh try the rows before they are stored. Returns false if they are not to be.
   Result<bool> rehearse(const table::Image& image) {
     RefreshLoad* const refresh = planned_.refresh();
-    if (refresh == nullptr || !refresh->rehearses() || grown_ != nullptr) return true;
+    if (refresh == nullptr || !refresh->rehearses()) return true;
     BRAID_TRY(complete_rows(image));
-    const schema::NamedList& stored = image.schema().document().named;
-    BRAID_ASSIGN(const schema::NamedList plan, planned_.plan_after(stored));
-    if (!is_one_piece(image) || plan != stored) return true;
+    if (!rows_.is_in_memory() || rows_.built_bytes() > options_.memory_bytes / 2 ||
+        (grown_ != nullptr && grown_->writes_rows()))
+      return true;
+    BRAID_ASSIGN(const auto root, writer_.root());
+    BRAID_ASSIGN(auto catalog, planned_.catalog_after(*root, *stored_catalog_, grown_));
     BRAID_ASSIGN(table::BuiltChanges built, build_in_memory(image));
-    return refresh->rehearse(std::move(built.changes));
+    return refresh->rehearse({std::move(built.changes), std::move(catalog)});
   }
 
   /// Builds all rows at once, in memory.

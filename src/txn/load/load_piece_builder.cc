@@ -6,6 +6,7 @@
 
 #include "storage/state/keys.h"
 #include "storage/table/index_definition.h"
+#include "storage/table/large_values.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/commit/revision_change.h"
@@ -150,7 +151,7 @@ Status PieceBuilder::add_new(std::string_view id, const table::PackedRow& packed
   return file_->writer().insert(*view);
 }
 
-Result<bool> PieceBuilder::make_change(const table::StoredRow* stored) {
+Result<bool> PieceBuilder::make_change(table::StoredRow* stored) {
   const table::WriteMode mode = plan_.options.build.mode_of(write_.ordinal);
   change_.kind = table::ChangeKind::insert;
   change_.previous = {};
@@ -181,7 +182,7 @@ Status PieceBuilder::add_values(const table::PackedRow& packed, const table::Row
   write_.ordinal = origin_.ordinal;
   table::StoredRow stored;
   if (pointer != nullptr) {
-    BRAID_ASSIGN(stored, plan_.image.read(type_.id, *pointer));
+    BRAID_ASSIGN(stored, table::brief_row(plan_.image, type_.id, *pointer));
   }
   const Result<bool> differs = make_change(pointer != nullptr ? &stored : nullptr);
   if (!differs) {

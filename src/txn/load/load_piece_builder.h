@@ -91,7 +91,7 @@ class PieceBuilder {
   Status add_new(std::string_view id, const table::PackedRow& packed);
   Status add_values(const table::PackedRow& packed, const table::RowPointer* pointer);
   /// Makes `change_`, and returns whether it differs from `stored`.
-  Result<bool> make_change(const table::StoredRow* stored);
+  Result<bool> make_change(table::StoredRow* stored);
   Status note_insert(std::string_view id, std::string_view src, std::string_view dst);
   Status note_update(const table::RowImage& before);
   Status note_move(table::EdgeMove move);

@@ -33,7 +33,7 @@ struct DuplicateValue {
     rows.packed->read(taker.ordinal - rows.first_ordinal, write);
     table::RowChange change;
     BRAID_TRY(table::make_row(write, change.row));
-    BRAID_ASSIGN(const auto stored, plan.image.row(table, taker.id));
+    BRAID_ASSIGN(auto stored, plan.image.row(table, taker.id));
     if (stored) BRAID_TRY(table::lay_over(write, plan.options.build.mode, *stored, change));
     return table::not_unique({*write.type, change, taker.ordinal}, constraint, holder);
   }

@@ -104,23 +104,34 @@ Status PlannedAttempts::store(const Writer& writer, const table::Image& image,
                               const LoadSchema* grown, commit::PreparedChange& change) const {
   if (!reads_.predicates.empty() || (derived_ != nullptr && !derived_->removed.empty()))
     change.reliance = commit::Reliance::kAnyRow;
-  const bool adds_nothing = rows_.given.empty() && rows_.new_units.empty() &&
-                            rows_.changed_directions.empty() && rows_.confirmed_edges.empty();
-  if (grown == nullptr && (adds_nothing || image.is_restricted())) return Unit{};
+  if (grown == nullptr && (!may_extend_plan() || image.is_restricted())) return Unit{};
   BRAID_ASSIGN(const auto root, writer.root());
   if (grown != nullptr &&
       (!grown->has_free_ids(*root) || !root->catalogs->has(change.token.catalog)))
     return overtaken_load_schema();
   if (!root->catalogs->has(change.token.catalog)) return Unit{};  // the commit will fail
   const schema::Catalog& previous = *root->catalogs->at(change.token.catalog)->catalog;
+  BRAID_ASSIGN(const auto next, catalog_after(*root, previous, grown));
+  if (next == nullptr) return Unit{};
+  change.newest_catalog = root->catalogs->newest();
+  return set_catalog(change, *next, previous);
+}
+
+bool PlannedAttempts::may_extend_plan() const {
+  return !rows_.given.empty() || !rows_.new_units.empty() || !rows_.changed_directions.empty() ||
+         !rows_.confirmed_edges.empty();
+}
+
+Result<std::shared_ptr<const schema::Catalog>> PlannedAttempts::catalog_after(
+    const manifest::Root& root, const schema::Catalog& previous, const LoadSchema* grown) const {
+  if (grown == nullptr && !may_extend_plan()) return std::shared_ptr<const schema::Catalog>();
   const schema::Catalog& types = grown != nullptr ? *grown->catalog() : previous;
   const schema::NamedList& stored = types.schema().document().named;
   BRAID_ASSIGN(const schema::NamedList all, plan_after(stored));
-  if (grown == nullptr && all == stored) return Unit{};
-  BRAID_ASSIGN(const schema::Catalog next,
-               types.with_named(all, std::max(types.next_id(), root->catalogs->next_id())));
-  change.newest_catalog = root->catalogs->newest();
-  return set_catalog(change, next, previous);
+  if (grown == nullptr && all == stored) return std::shared_ptr<const schema::Catalog>();
+  BRAID_ASSIGN(schema::Catalog next,
+               types.with_named(all, std::max(types.next_id(), root.catalogs->next_id())));
+  return std::make_shared<const schema::Catalog>(std::move(next));
 }
 
 }  // namespace braid::write

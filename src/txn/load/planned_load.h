@@ -42,7 +42,14 @@ class PlannedAttempts {
   Status store(const Writer& writer, const table::Image& image, const LoadSchema* grown,
                commit::PreparedChange& change) const;
 
+  /// The catalog that store() gives the branch; null if `previous` stays.
+  Result<std::shared_ptr<const schema::Catalog>> catalog_after(const manifest::Root& root,
+                                                               const schema::Catalog& previous,
+                                                               const LoadSchema* grown) const;
+
  private:
+  bool may_extend_plan() const;
+
   Result<std::shared_ptr<const table::DerivedEdges>> derive_for_refresh(const table::Image& image);
 
   PlannedRows& rows_;

@@ -159,20 +159,20 @@ void Refresh::take_results(const write::RefreshLoad& rows) {
 }
 
 Result<bool> Refresh::rehearse(const history::CommitView& target, const write::RefreshLoad& rows,
-                               table::ChangeSet changes) {
-  constexpr std::size_t kLeavingRowsMax = 262'144;
+                               write::UnstoredLoad loaded) {
+  constexpr std::uint64_t kLeavingRowBytes = 512;
   std::size_t leaving = 0;
   for (const auto& entry : rows.leaving()) leaving += entry.second.size();
-  if (leaving > kLeavingRowsMax) return true;
+  if (leaving > options_.memory_bytes / 2 / kLeavingRowBytes) return true;
   take_results(rows);
   is_rehearsed_ = true;
-  if (changes.empty() && leaving == 0) return !options_.dry_run;
+  if (loaded.rows.empty() && loaded.catalog == nullptr && leaving == 0) return !options_.dry_run;
   // The answers to pending conflicts need the stored version.
   BRAID_ASSIGN(const auto pending, find_session(target));
   if (is_own(pending) && !options_.dry_run) return true;
   BRAID_ASSIGN(history::CommitView base, head_of(manifest::kSourceBranch));
   unstored_ = std::make_unique<UnstoredVersion>(store_, std::move(base));
-  BRAID_TRY(unstored_->write(store_, std::move(changes), leaving_));
+  BRAID_TRY(unstored_->write(store_, std::move(loaded), leaving_));
   if (options_.dry_run) return false;
   BRAID_ASSIGN(MergePlan tried, plan(target, std::nullopt, {.progress = stages_}));
   unstored_.reset();

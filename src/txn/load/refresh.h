@@ -73,7 +73,7 @@ class Refresh {
   void take_results(const write::RefreshLoad& rows);
   /// See RefreshLoad::Settings::rehearse.
   Result<bool> rehearse(const history::CommitView& target, const write::RefreshLoad& rows,
-                        table::ChangeSet changes);
+                        write::UnstoredLoad loaded);
   Status load_previous(const history::CommitView& target, const std::vector<LoadSource>& sources,
                        write::RefreshLoad::Settings settings);
   /// Deletes the rows, and stores the suppliers.

@@ -23,6 +23,13 @@ namespace braid::write {
 
 using RowIds = std::map<TableId, std::vector<std::string>>;
 
+/// What a load would commit.
+struct UnstoredLoad {
+  table::ChangeSet rows;
+  /// Null if the schema and the plan stay as they are.
+  std::shared_ptr<const schema::Catalog> catalog;
+};
+
 class RefreshLoad {
  public:
   /// A preview warns of its doubts, and a proposal keeps them for its request.
@@ -42,7 +49,7 @@ class RefreshLoad {
     MergeStrategy strategy = MergeStrategy::kFail;
     /// It gets the changed rows before they are stored, if they fit into memory, and returns
     /// whether to store them. It may be null.
-    std::function<Result<bool>(const RefreshLoad&, table::ChangeSet)> rehearse = nullptr;
+    std::function<Result<bool>(const RefreshLoad&, UnstoredLoad)> rehearse = nullptr;
   };
 
   /// All arguments but `settings` outlive it. It updates `state`.
@@ -72,7 +79,7 @@ class RefreshLoad {
   /// Adds a node without values for each endpoint that only the target has.
   Status borrow_endpoints(PlannedRows& load, const table::Image& image);
   bool rehearses() const { return settings_.rehearse != nullptr; }
-  Result<bool> rehearse(table::ChangeSet rows) const {
+  Result<bool> rehearse(UnstoredLoad rows) const {
     return settings_.rehearse(*this, std::move(rows));
   }
   void set_request(const base::Digest& digest) { request_ = digest; }

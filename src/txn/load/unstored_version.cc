@@ -15,17 +15,24 @@ Result<table::BuiltChanges> remove_rows(const history::Store& store, const table
 }
 
 void UnstoredVersion::add(const history::Store& store, table::ChangeSet rows) {
-  fork_.add_record(rows, base_.image.schema());
-  changes_.push_back(std::move(rows));
   const manifest::Root& root = *base_.root;
-  view_.image =
-      fork_.image(root.catalogs->at(base_.branch.catalog), {root.layers, &store.fragments});
+  const auto& version = view_.uncommitted_version != nullptr
+                            ? view_.uncommitted_version
+                            : root.catalogs->at(base_.branch.catalog);
+  fork_.add_record(rows, version->catalog->schema());
+  changes_.push_back(std::move(rows));
+  view_.image = fork_.image(version, {root.layers, &store.fragments});
   view_.uncommitted = changes_;
 }
 
-Status UnstoredVersion::write(const history::Store& store, table::ChangeSet loaded,
+Status UnstoredVersion::write(const history::Store& store, write::UnstoredLoad loaded,
                               const write::RowIds& leaving) {
-  add(store, std::move(loaded));
+  if (loaded.catalog != nullptr) {
+    const manifest::Root& root = *base_.root;
+    view_.uncommitted_version = std::make_shared<const table::SchemaVersion>(
+        root.position.next(), std::move(loaded.catalog), root.catalogs->at(base_.branch.catalog));
+  }
+  add(store, std::move(loaded.rows));
   BRAID_ASSIGN(table::BuiltChanges removed, remove_rows(store, view_.image, leaving));
   add(store, std::move(removed.changes));
   return Unit{};

@@ -24,7 +24,8 @@ class UnstoredVersion {
       : base_(std::move(base)), view_(base_), fork_(store, *base_.root, base_.branch) {}
 
   /// Call it once.
-  Status write(const history::Store& store, table::ChangeSet loaded, const write::RowIds& leaving);
+  Status write(const history::Store& store, write::UnstoredLoad loaded,
+               const write::RowIds& leaving);
   const history::CommitView& base() const { return base_; }
   const history::CommitView& view() const { return view_; }
 

@@ -78,9 +78,9 @@ Status Maintenance::check_folds(std::vector<table::Floor>& floors) {
   const auto check_waiting = [&]() -> Status {
     waiting_bytes = 0;
     Sweeper& sweeper = *parts_.sweeper;
-    BRAID_TRY(sweeper.ensure_fragments(*root, std::exchange(replacing, {}), env::Recheck::kAlways));
+    BRAID_TRY(sweeper.ensure_fragments(std::exchange(replacing, {}), env::Recheck::kAlways));
     BRAID_TRY(sweeper.ensure_files(std::exchange(new_deletes, {}), env::Recheck::kAlways));
-    return sweeper.ensure_fragments(*root, std::exchange(taken_over, {}), env::Recheck::kIfSuspect);
+    return sweeper.ensure_fragments(std::exchange(taken_over, {}), env::Recheck::kIfSuspect);
   };
   for (std::size_t i = 0; i < floors.size(); ++i) {
     const table::Floor& floor = floors[i];

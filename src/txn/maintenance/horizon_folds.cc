@@ -5,9 +5,11 @@
 #include <iterator>
 #include <utility>
 
+#include "storage/fragments/chunk_store.h"
 #include "storage/state/keys.h"
 #include "storage/table/piece_writer.h"
 #include "storage/table/row_hash.h"
+#include "storage/table/value_usage.h"
 #include "txn/history/history.h"
 
 namespace braid::maintenance {
@@ -149,6 +151,55 @@ bool HorizonFolds::has_expired_data(const table::Fold& fold,
          (written != nullptr && table::drops_values(*written, type_at(fold.up_to)));
 }
 
+Result<std::shared_ptr<const table::Fragment>> HorizonFolds::open(const table::PinnedFragment& file,
+                                                                  Position position) const {
+  const auto schema = root_.catalogs->at(branch_.catalog)->as_of(position).schema();
+  const schema::RecordType* const type = table::type_of(*schema, table_);
+  if (type == nullptr) return std::shared_ptr<const table::Fragment>();
+  return store_.fragments.fragment(*file.pin, {schema, type}, schema->edge_type(table_) != nullptr);
+}
+
+Status HorizonFolds::find_replaced_values(const Folds& kept) {
+  BRAID_ASSIGN(const bool has_values, store_.fragments.chunks().has_files());
+  if (!has_values) return Unit{};
+  table::ValueUsage usage;
+  std::set<std::string_view> seen;
+  const auto add = [&](const table::PinnedFragment& file, const table::Fold* expiring) -> Status {
+    if (!seen.insert(file.pin->object).second) return Unit{};
+    const Position position = expiring != nullptr ? expiring->up_to : file.position;
+    BRAID_ASSIGN(const auto rows, open(file, position));
+    if (rows == nullptr || rows->value_files().empty()) return Unit{};
+    if (expiring == nullptr) return usage.add(*rows, *type_at(position), {});
+    BRAID_ASSIGN(const auto dead, deleted_ordinals(store_.fragments, file));
+    return usage.add(*rows, *type_at(position), dead);
+  };
+  for (const FoldPointer& fold : kept) {
+    for (const table::PinnedFragment& file : fold->fragments)
+      BRAID_TRY(add(file, expired_.at(file.pin->object) ? fold.get() : nullptr));
+  }
+  for (const table::PinnedFragment& file : layers_.pinned) {
+    const auto span = std::ranges::lower_bound(spans_, file.position, {}, &Span::last);
+    if (span != spans_.end() && span->first < file.position) BRAID_TRY(add(file, nullptr));
+  }
+  for (const manifest::Fork& fork : branch_.forks) {
+    const auto forked = root_.layers->at(table_, fork.branch, fork.position);
+    if (!forked) continue;  // that version has expired
+    for (const table::PinnedFragment& file : forked->pinned) BRAID_TRY(add(file, nullptr));
+    for (std::size_t i = 0; forked->fold != nullptr && i < forked->fold->fragments.size(); ++i)
+      BRAID_TRY(add(forked->fold->fragments[i], nullptr));
+  }
+  replaced_values_ = usage.partly_used();
+  return Unit{};
+}
+
+Result<bool> HorizonFolds::is_replaced(const table::Fold& fold, const table::PinnedFragment& file,
+                                       bool is_published) {
+  if (expired_.at(file.pin->object)) return true;
+  if (replaced_values_.empty() || !is_published || is_kept_by_ancestor(file)) return false;
+  BRAID_ASSIGN(const auto rows, open(file, fold.up_to));
+  return rows != nullptr && table::names_any(*rows, replaced_values_);
+}
+
 Result<HorizonFolds::Replacement> HorizonFolds::rewrite(const table::Fold& fold,
                                                         const table::PinnedFragment& file) const {
   const auto schema = root_.catalogs->at(branch_.catalog)->as_of(fold.up_to).schema();
@@ -156,11 +207,11 @@ Result<HorizonFolds::Replacement> HorizonFolds::rewrite(const table::Fold& fold,
   if (type == nullptr) return Error(ErrorCode::corrupt, "a fold of a dropped table has rows");
   const bool is_edge = schema->edge_type(table_) != nullptr;
   BRAID_ASSIGN(std::vector<std::uint32_t> dead, deleted_ordinals(store_.fragments, file));
-  BRAID_ASSIGN(auto copy,
-               table::RewrittenFragment::write(store_.fragments,
-                                               {*file.pin, type, is_edge, std::move(dead),
-                                                file.position, table::bytes_of(fold.fragments)},
-                                               sink_));
+  BRAID_ASSIGN(auto copy, table::RewrittenFragment::write(
+                              store_.fragments,
+                              {*file.pin, type, is_edge, std::move(dead), file.position,
+                               table::bytes_of(fold.fragments), replaced_values_},
+                              sink_));
   return Replacement{fold.up_to, std::move(copy)};
 }
 
@@ -208,17 +259,31 @@ Result<std::vector<HorizonFolds::Folds>> HorizonFolds::build(const table::FoldOp
     });
     after = span.last;
   }
+  return replace_files(kept, starts);
+}
+
+Result<std::vector<HorizonFolds::Folds>> HorizonFolds::replace_files(
+    const Folds& kept, const std::set<Position>& starts) {
+  for (const FoldPointer& fold : kept) {
+    for (const table::PinnedFragment& file : fold->fragments) {
+      if (!expired_.contains(file.pin->object))
+        expired_[file.pin->object] = has_expired_data(*fold, file) && !is_kept_by_ancestor(file);
+    }
+  }
+  BRAID_TRY(find_replaced_values(kept));
   // A published fold removes the later ones, so all after the first that changes are published.
   Folds published;
   for (const FoldPointer& fold : kept) {
     bool has_replaced = false;
     for (const table::PinnedFragment& file : fold->fragments) {
-      if (settled_.insert(file.pin->object).second && has_expired_data(*fold, file) &&
-          !is_kept_by_ancestor(file)) {
+      if (!replacements_.contains(file.pin->object)) {
+        BRAID_ASSIGN(const bool is_due,
+                     is_replaced(*fold, file, starts.contains(fold->up_to) || fold == kept.back()));
+        if (!is_due) continue;
         BRAID_ASSIGN(Replacement replacement, rewrite(*fold, file));
         replacements_.emplace(file.pin->object, std::move(replacement));
       }
-      has_replaced = has_replaced || replacements_.contains(file.pin->object);
+      has_replaced = true;
     }
     if (!has_replaced) {
       if (!published.empty() || fold != layers_.fold_at(fold->up_to)) published.push_back(fold);

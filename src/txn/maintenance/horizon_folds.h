@@ -53,7 +53,17 @@ class HorizonFolds {
   /// `fold` is the oldest kept fold that uses the file.
   bool has_expired_data(const table::Fold& fold, const table::PinnedFragment& file) const;
   bool is_kept_by_ancestor(const table::PinnedFragment& file) const;
+  /// Opens a file under the schema at `position`. Null if that lacks the table.
+  Result<std::shared_ptr<const table::Fragment>> open(const table::PinnedFragment& file,
+                                                      Position position) const;
+  /// Sets `replaced_values_`, given the folds that kept versions read.
+  Status find_replaced_values(const Folds& kept);
+  /// Whether the file is written again. `is_published` is false if the fold may be left out.
+  Result<bool> is_replaced(const table::Fold& fold, const table::PinnedFragment& file,
+                           bool is_published);
   Result<Replacement> rewrite(const table::Fold& fold, const table::PinnedFragment& file) const;
+  /// Writes the files of the kept folds again where that is due, and returns as build() does.
+  Result<std::vector<Folds>> replace_files(const Folds& kept, const std::set<Position>& starts);
   /// The fold with the replacements in place of its old files.
   Result<FoldPointer> with_replacements(const table::Fold& fold);
 
@@ -65,8 +75,10 @@ class HorizonFolds {
   const KeptVersions& kept_;
   const std::vector<Span>& spans_;
   table::FoldSink& sink_;
-  /// The files that were examined already.
-  std::set<std::string> settled_;
+  /// For each file of a kept fold, whether it has expired data.
+  std::map<std::string, bool> expired_;
+  /// The value files that hold a value which no kept version has.
+  std::set<table::ValueFileName> replaced_values_;
   /// The commits that wrote rows to the log; read on first use.
   std::optional<std::set<Position>> written_;
   /// By the name of the old object.

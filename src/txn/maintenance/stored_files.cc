@@ -30,26 +30,11 @@ void add_chunk_files(const std::string& directory, const table::BlobManifest& bl
   std::uint64_t left_bytes = blob.size_bytes;
   for (const base::Digest& chunk : blob.chunks) {
     const std::string name = base::hex_of(chunk);
-    const std::uint64_t size_bytes = std::min<std::uint64_t>(left_bytes, table::kBlobChunkBytes);
+    const std::uint64_t size_bytes = std::min(left_bytes, blob.chunk_bytes);
     out.push_back(
         {env::join(directory + "/objects/blobs/" + name.substr(0, 2), name), size_bytes, chunk});
     left_bytes -= size_bytes;
   }
-}
-
-/// In any version of the schema.
-std::set<TableId> tables_with_blobs(const manifest::Root& root) {
-  std::set<TableId> tables;
-  const auto add = [&](const schema::RecordType& type) {
-    for (const auto& property : type.properties) {
-      if (property.type.kind == columnar::ScalarKind::blob) tables.insert(type.id);
-    }
-  };
-  for (const auto& [position, version] : root.catalogs->versions()) {
-    std::ranges::for_each(version->catalog->schema().node_types(), add);
-    std::ranges::for_each(version->catalog->schema().edge_types(), add);
-  }
-  return tables;
 }
 
 Status add_chunks_in(env::FileSystem& files, const std::string& directory,
@@ -61,14 +46,11 @@ Status add_chunks_in(env::FileSystem& files, const std::string& directory,
 
 /// Goes on after a fragment that cannot be read, and returns the first error.
 Status add_value_chunks(env::FileSystem& files, const std::string& directory,
-                        const manifest::Root& root,
                         std::span<const table::PinnedFragment> fragments, ExpectedFiles& out) {
-  const std::set<TableId> tables = tables_with_blobs(root);
   std::set<std::string> seen;
   Status first_failure = Unit{};
   for (const table::PinnedFragment& fragment : fragments) {
-    if (!tables.contains(fragment.pin->table) || !seen.insert(fragment.pin->object).second)
-      continue;
+    if (!seen.insert(fragment.pin->object).second) continue;
     Status added = add_chunks_in(files, directory, pinned_file(directory, *fragment.pin), out);
     if (!added && added.error().kind() == ErrorKind::kUnavailable) return added;
     if (first_failure) first_failure = std::move(added);
@@ -93,10 +75,9 @@ ExpectedFiles data_files(const std::string& directory,
 }
 
 Result<ExpectedFiles> value_chunks(env::FileSystem& files, const std::string& directory,
-                                   const manifest::Root& root,
                                    std::span<const table::PinnedFragment> fragments) {
   ExpectedFiles chunks;
-  BRAID_TRY(add_value_chunks(files, directory, root, fragments, chunks));
+  BRAID_TRY(add_value_chunks(files, directory, fragments, chunks));
   return distinct_files(std::move(chunks));
 }
 
@@ -132,7 +113,7 @@ Status check_graph_files(env::FileSystem& files, const std::string& directory,
   Status whole = check(named);
   if (!whole && whole.error().code() != ErrorCode::corrupt) return whole;
   ExpectedFiles chunks;
-  const Status listed = add_value_chunks(files, directory, root, fragments, chunks);
+  const Status listed = add_value_chunks(files, directory, fragments, chunks);
   const Status rest = check(distinct_files(std::move(chunks)));
   if (!rest && rest.error().code() != ErrorCode::corrupt) return rest.error();
   for (const Status& step : {whole, listed, rest}) BRAID_TRY(step);

@@ -21,7 +21,6 @@ ExpectedFiles data_files(const std::string& directory,
                          std::span<const table::PinnedFragment> fragments);
 /// The chunks of the fragments' large Blob values. Reads the footers of those that can have any.
 Result<ExpectedFiles> value_chunks(env::FileSystem& files, const std::string& directory,
-                                   const manifest::Root& root,
                                    std::span<const table::PinnedFragment> fragments);
 /// The chunks of the blob domain.
 Result<ExpectedFiles> blob_chunks(const std::string& directory, const manifest::Root& root);

@@ -147,12 +147,11 @@ Status Sweeper::ensure_files(const ExpectedFiles& files, env::Recheck recheck) {
   return Unit{};
 }
 
-Status Sweeper::ensure_fragments(const manifest::Root& root,
-                                 std::span<const table::PinnedFragment> fragments,
+Status Sweeper::ensure_fragments(std::span<const table::PinnedFragment> fragments,
                                  env::Recheck recheck) {
   if (directory_.empty() || fragments.empty()) return Unit{};
   BRAID_TRY(ensure_files(data_files(directory_, fragments), recheck));
-  BRAID_ASSIGN(const ExpectedFiles chunks, value_chunks(files_, directory_, root, fragments));
+  BRAID_ASSIGN(const ExpectedFiles chunks, value_chunks(files_, directory_, fragments));
   return ensure_files(chunks, recheck);
 }
 
@@ -179,13 +178,13 @@ Status Sweeper::ensure_flushed(const manifest::Root& root, const log::CommitLog&
       }
     }
   }
-  return ensure_fragments(root, flushed, env::Recheck::kIfChanged);
+  return ensure_fragments(flushed, env::Recheck::kIfChanged);
 }
 
 // A compaction or an erasure replaces files without raising a floor.
 Status Sweeper::ensure_replacements(const manifest::Root& root,
                                     const fragments::FragmentStore::ObjectNames& dead) {
-  BRAID_TRY(ensure_fragments(root, possible_replacements(*root.layers, earlier_, dead),
+  BRAID_TRY(ensure_fragments(possible_replacements(*root.layers, earlier_, dead),
                              env::Recheck::kIfChanged));
   return ensure_back_end(root);
 }

@@ -61,8 +61,7 @@ class Sweeper {
   /// kIfSuspect compares its size.
   Status ensure_files(const ExpectedFiles& files, env::Recheck recheck);
   /// The same for fragments of the root, with their deletion vectors and chunks.
-  Status ensure_fragments(const manifest::Root& root,
-                          std::span<const table::PinnedFragment> fragments, env::Recheck recheck);
+  Status ensure_fragments(std::span<const table::PinnedFragment> fragments, env::Recheck recheck);
   /// In shared storage, checks the suspect files of the root. Otherwise does nothing.
   Status ensure_back_end(const manifest::Root& root);
   /// In shared storage, checks the files that replace the rows which the next truncation removes.

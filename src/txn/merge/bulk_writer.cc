@@ -10,6 +10,7 @@
 
 #include "storage/schema/schemaless.h"
 #include "storage/table/effects.h"
+#include "storage/table/large_values.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/write/working_memory.h"
 
@@ -220,7 +221,7 @@ class MergedTableWriter {
     BRAID_TRY(cursor.seek(""));
     while (cursor.valid()) {
       BRAID_TRY(store_.step_row());
-      BRAID_ASSIGN(const table::FragmentRow row, cursor.row());
+      BRAID_ASSIGN(const table::FragmentRow row, cursor.row(table::Reading::kReferences));
       MaybeRow labelled;
       if (row.removed && type_->is_schemaless) {
         BRAID_TRY(ours.seek(row.row.id));
@@ -233,28 +234,31 @@ class MergedTableWriter {
     return Unit{};
   }
 
-  void hash(const MaybeRow& before, const MaybeRow& after) {
-    if (out_.writer == nullptr || (!before && !after)) return;
-    hash_.replace(*type_.record, type_.is_edge, before ? &*before : nullptr,
-                  after ? &*after : nullptr);
+  Status hash(MaybeRow& before, MaybeRow& after) {
+    if (out_.writer == nullptr || (!before && !after)) return Unit{};
+    table::RowImage* const was = before ? &*before : nullptr;
+    table::RowImage* const is = after ? &*after : nullptr;
+    BRAID_TRY(table::load_hashed_values(*type_.record, was, is));
+    hash_.replace(*type_.record, type_.is_edge, was, is);
+    return Unit{};
   }
 
   Status write_theirs(const RowVersions& versions) {
     BRAID_ASSIGN(MaybeRow ours, versions.of(kOurs).row());
     BRAID_ASSIGN(MaybeRow theirs, versions.of(kTheirs).row());
-    if (!starts_from_their_hash()) hash(ours, theirs);
+    if (!starts_from_their_hash()) BRAID_TRY(hash(ours, theirs));
     return write_change(versions.of(kOurs).stamp(), std::move(ours), std::move(theirs));
   }
 
   Status write_merged(const std::string& id, const RowVersions& versions,
                       const Draft::Row* repair) {
     BRAID_ASSIGN(Sides<MaybeRow> sides, versions.rows());
-    if (starts_from_their_hash()) hash(sides[kTheirs], sides[kBase]);
+    if (starts_from_their_hash()) BRAID_TRY(hash(sides[kTheirs], sides[kBase]));
     MaybeRow ours = sides[kOurs];
     BRAID_ASSIGN(MaybeRow merged, repair != nullptr
                                       ? Result<MaybeRow>(repair->after)
                                       : merge_.rows().combine(type_->id, id, std::move(sides)));
-    hash(ours, merged);
+    BRAID_TRY(hash(ours, merged));
     return write_change(versions.of(kOurs).stamp(), std::move(ours), std::move(merged));
   }
 
@@ -264,7 +268,7 @@ class MergedTableWriter {
       change.after = repair->second.after;
     const Position stamp = change.before ? change.before->stamp : Position{};
     MaybeRow ours = change.before ? MaybeRow(std::move(change.before->row)) : MaybeRow();
-    hash(ours, change.after);
+    BRAID_TRY(hash(ours, change.after));
     return write_change(stamp, std::move(ours), std::move(change.after));
   }
 

@@ -15,6 +15,7 @@
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
 #include "storage/schema/named_declaration.h"
+#include "storage/table/large_values.h"
 #include "txn/merge/merge_rules.h"
 
 namespace braid {
@@ -44,10 +45,31 @@ std::uint64_t number_of_conflict(const std::string& id) {
   return base::parse_number<std::uint64_t>(id, 16).value_or(0);
 }
 
+/// Replaces each reference to a large value, at any depth, by the value. One that cannot be read
+/// becomes null.
+void load_shown_value(Value& value, Status& status) {
+  if (columnar::is_reference(value)) {
+    Result<Value> loaded = table::load_value(value);
+    if (!loaded) status = loaded.error();
+    value = loaded ? *std::move(loaded) : Value();
+    return;
+  }
+  if (value.packed() != nullptr) return;
+  const auto* const object = value.as<Value::Object>();
+  if (const auto* const children = object != nullptr ? &object->values : value.as<Value::List>()) {
+    for (const Value& child : *children) load_shown_value(const_cast<Value&>(child), status);
+  }
+}
+
 }  // namespace
 
 MergeConflict Conflicts::resolved(MergeConflict conflict) const {
   constexpr std::size_t kIdDigits = 12;
+  Status loaded = Unit{};
+  for (Value* const value : {&conflict.base, &conflict.ours, &conflict.theirs})
+    load_shown_value(*value, loaded);
+  if (!loaded)
+    conflict.message += fmt::format("; a value cannot be read: {}", loaded.error().message());
   base::ByteWriter facts;
   facts.bytes(name_of(conflict.kind));
   facts.u8(conflict.is_edge ? 1 : 0);
@@ -56,6 +78,7 @@ MergeConflict Conflicts::resolved(MergeConflict conflict) const {
     facts.bytes(*text);
   columnar::put_fields(facts, {{"", "", ""}, {conflict.base, conflict.ours, conflict.theirs}});
   conflict.id = base::hex_of(base::sha256(facts.view())).substr(0, kIdDigits);
+  if (!loaded) return conflict;  // no answer applies to it
   using Choice = ConflictResolution::Choice;
   if (const auto found = given_->find(conflict.id); found != given_->end()) {
     conflict.resolution = found->second;

@@ -10,6 +10,7 @@
 #include "storage/schema/named_rules.h"
 #include "storage/state/keys.h"
 #include "storage/table/effects.h"
+#include "storage/table/large_values.h"
 #include "storage/table/validators.h"
 #include "txn/merge/merged_rows.h"
 #include "txn/merge/schema_step.h"
@@ -180,7 +181,8 @@ Result<Draft::Row*> Draft::row(TableId table, const std::string& id) {
     BRAID_ASSIGN(MaybeRow merged, merged_->row(table, id));
     if (merged) stored = table::StoredRow{{}, *std::move(merged)};
   } else if (is_stored(table)) {
-    BRAID_ASSIGN(stored, stored_.row(table, id));
+    BRAID_ASSIGN(stored, &schema_ == &stored_.schema() ? table::brief_row(stored_, table, id)
+                                                       : stored_.row(table, id));
   }
   return enter(table, id, std::move(stored));
 }
@@ -237,7 +239,7 @@ Result<std::optional<std::string>> Draft::stored_holder(TableId table, std::uint
   return stored_.unique_holder(table, constraint, tuple);
 }
 
-FinishedRows Draft::finish() && {
+Result<FinishedRows> Draft::finish() && {
   ChangeSummary summary;
   std::vector<table::TableChanges> changes;
   for (auto& [table, rows] : tables_) {
@@ -245,8 +247,10 @@ FinishedRows Draft::finish() && {
     for (auto& [id, row] : rows) {
       if (!row.is_changed() && !(row.is_reindexed && row.after)) continue;
       if (changes.empty() || changes.back().table != table) changes.push_back({table, {}});
-      hash_.replace(*type.record, type.is_edge, row.before ? &row.before->row : nullptr,
-                    row.after ? &*row.after : nullptr);
+      table::RowImage* const before = row.before ? &row.before->row : nullptr;
+      table::RowImage* const after = row.after ? &*row.after : nullptr;
+      BRAID_TRY(table::load_hashed_values(*type.record, before, after));
+      hash_.replace(*type.record, type.is_edge, before, after);
       changes.back().rows.push_back(summary.add(type, row.before, std::move(row.after)));
     }
   }

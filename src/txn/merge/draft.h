@@ -105,7 +105,7 @@ class Draft {
   }
 
   /// Requires: there are no violations.
-  FinishedRows finish() &&;
+  Result<FinishedRows> finish() &&;
 
  private:
   Status adopt_table(const schema::RecordType& before, bool is_edge, const SchemaStep& step);

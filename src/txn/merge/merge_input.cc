@@ -7,6 +7,7 @@
 #include "base/util/references.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/schema/load_declaration.h"
+#include "storage/table/large_values.h"
 #include "txn/merge/merged_models.h"
 #include "txn/merge/schema_merge.h"
 #include "txn/write/working_memory.h"
@@ -58,6 +59,11 @@ std::uint64_t written_id_bytes_max(const history::Store& store) {
 
 Result<MaybeRow> CommitInput::row(TableId table, const std::string& id) const {
   BRAID_ASSIGN(auto stored, view_.image.row(table, id));
+  return stored ? MaybeRow(std::move(stored->row)) : MaybeRow();
+}
+
+Result<MaybeRow> CommitInput::brief_row(TableId table, const std::string& id) const {
+  BRAID_ASSIGN(auto stored, table::brief_row(view_.image, table, id));
   return stored ? MaybeRow(std::move(stored->row)) : MaybeRow();
 }
 

@@ -32,6 +32,10 @@ class MergeInput {
 
   virtual const std::shared_ptr<const schema::Catalog>& catalog() const = 0;
   virtual Result<MaybeRow> row(TableId table, const std::string& id) const = 0;
+  /// The same, but large values may be references (table::brief_row()).
+  virtual Result<MaybeRow> brief_row(TableId table, const std::string& id) const {
+    return row(table, id);
+  }
   /// The ids of the edges that leave a node.
   virtual Result<std::vector<std::string>> edges_from(TableId table,
                                                       const std::string& node) const = 0;
@@ -53,6 +57,7 @@ class CommitInput final : public MergeInput {
     return view_.version().catalog;
   }
   Result<MaybeRow> row(TableId table, const std::string& id) const override;
+  Result<MaybeRow> brief_row(TableId table, const std::string& id) const override;
   Result<std::vector<std::string>> edges_from(TableId table,
                                               const std::string& node) const override;
   Result<std::vector<std::string>> edges_to(TableId table, const std::string& node) const override;

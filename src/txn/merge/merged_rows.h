@@ -23,7 +23,9 @@ bool is_mistyped(const schema::RecordType& type, const table::RowImage& row);
 class RowVersions {
  public:
   RowVersions(const Sides<const table::Image*>& images, const schema::RecordType& type)
-      : sides_{{{*images[kBase], type}, {*images[kOurs], type}, {*images[kTheirs], type}}} {}
+      : RowVersions(images, type,
+                    &images[kBase]->schema() == &images[kOurs]->schema() &&
+                        &images[kBase]->schema() == &images[kTheirs]->schema()) {}
 
   Status seek(const std::string& id);
   const OrderedLookup& of(Side side) const { return sides_[side]; }
@@ -32,6 +34,12 @@ class RowVersions {
   Result<Sides<MaybeRow>> rows() const;
 
  private:
+  RowVersions(const Sides<const table::Image*>& images, const schema::RecordType& type,
+              bool is_brief)
+      : sides_{{{*images[kBase], type, is_brief},
+                {*images[kOurs], type, is_brief},
+                {*images[kTheirs], type, is_brief}}} {}
+
   Sides<OrderedLookup> sides_;
 };
 

@@ -12,6 +12,7 @@
 #include "storage/schema/schemaless.h"
 #include "storage/schema/vector_models.h"
 #include "storage/table/embedded_vectors.h"
+#include "storage/table/large_values.h"
 #include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/history.h"
@@ -63,6 +64,17 @@ MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type, const Merge
   }
   // With one side alone, nothing can be in dispute.
   if (bases_.size() > 1 && (!slot.types[kOurs] || !slot.types[kTheirs])) bases_.resize(1);
+  const auto is_ours = [&](const MergeInput* input) {
+    return input->catalog() == inputs.ours->catalog();
+  };
+  has_one_schema_ = table::type_of(inputs.ours->schema(), type->id) == type.record &&
+                    is_ours(inputs.theirs) && std::ranges::all_of(inputs.bases, is_ours);
+}
+
+Result<std::optional<table::StoredRow>> MergedTable::stored_row(const table::Image& ours,
+                                                                const std::string& id) const {
+  const TableId table = slot_.types[kOurs]->id;
+  return has_one_schema_ ? table::brief_row(ours, table, id) : ours.row(table, id);
 }
 
 bool MergedTable::is_widened_base(const Value& value, const columnar::PropertyType& from,
@@ -121,7 +133,8 @@ void MergedTable::share_undisputed(std::vector<MaybeRow>& versions) const {
 Result<BaseRow> MergedTable::base_row(const std::string& id) const {
   std::vector<MaybeRow> versions;
   for (const BaseTable& base : bases_) {
-    BRAID_ASSIGN(MaybeRow stored, base.input->row(base.table, id));
+    BRAID_ASSIGN(MaybeRow stored, has_one_schema_ ? base.input->brief_row(base.table, id)
+                                                  : base.input->row(base.table, id));
     if (stored) stored = convert(*stored, *base.type, base.columns, std::nullopt);
     if (bases_.size() == 1) return BaseRow{std::move(stored)};
     versions.push_back(std::move(stored));
@@ -184,7 +197,10 @@ MaybeRow MergedTable::project(Side side, const table::RowImage* stored,
 
 Result<MaybeRow> MergedTable::row(Side side, const std::string& id, const MaybeRow& base) const {
   if (!slot_.types[side]) return base;
-  BRAID_ASSIGN(const MaybeRow stored, inputs_.of(side).row(slot_.types[side]->id, id));
+  const MergeInput& input = inputs_.of(side);
+  const TableId table = slot_.types[side]->id;
+  BRAID_ASSIGN(const MaybeRow stored,
+               has_one_schema_ ? input.brief_row(table, id) : input.row(table, id));
   return project(side, stored ? &*stored : nullptr, base);
 }
 

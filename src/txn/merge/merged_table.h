@@ -70,6 +70,9 @@ class MergedTable final : public TableCells {
   bool has_foreign_vectors(Side side) const;
   /// Whether a side lacks the type or a property, so that its rows depend on the base.
   bool takes_from_base() const;
+  /// Reads a row of our table from our image, for project().
+  Result<std::optional<table::StoredRow>> stored_row(const table::Image& ours,
+                                                     const std::string& id) const;
 
   /// In the result's columns, as are the rows below.
   Result<BaseRow> base_row(const std::string& id) const;
@@ -121,6 +124,8 @@ class MergedTable final : public TableCells {
   /// The columns with PropertySlot::is_disputed.
   std::vector<std::size_t> disputed_;
   std::vector<BaseTable> bases_;
+  /// Whether all inputs have the result's schema. Their large values may then stay references.
+  bool has_one_schema_ = false;
 };
 
 /// Whether the row has the cell as the base has it. If both sides inserted the row, a property that

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/util/assert.h"
+#include "storage/table/large_values.h"
 
 namespace braid::merge {
 
@@ -33,7 +34,8 @@ Status OrderedLookup::seek(const std::string& id) {
 
 Result<MaybeRow> OrderedLookup::row() const {
   if (!found_) return MaybeRow();
-  BRAID_ASSIGN(table::StoredRow stored, image_.read(type_.id, *found_));
+  BRAID_ASSIGN(table::StoredRow stored, is_brief_ ? table::brief_row(image_, type_.id, *found_)
+                                                  : image_.read(type_.id, *found_));
   if (stored.row.id != id_) {
     return Error(ErrorCode::corrupt, "the state names a row that the log does not hold")
         .with("id", id_)

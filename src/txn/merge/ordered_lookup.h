@@ -18,8 +18,12 @@ class OrderedLookup {
  public:
   /// Both outlive this. Rows are converted to `type`; the image need not have its table.
   /// Requires: the image has no row rules.
-  OrderedLookup(const table::Image& image, const schema::RecordType& type)
-      : image_(image), type_(type), stored_type_(table::type_of(image.schema(), type.id)) {}
+  /// With `is_brief`, it reads rows as table::brief_row() does.
+  OrderedLookup(const table::Image& image, const schema::RecordType& type, bool is_brief = false)
+      : image_(image),
+        type_(type),
+        stored_type_(table::type_of(image.schema(), type.id)),
+        is_brief_(is_brief && stored_type_ == &type) {}
 
   /// Requires: `id` is above that of the previous call.
   Status seek(const std::string& id);
@@ -32,6 +36,7 @@ class OrderedLookup {
   const table::Image& image_;
   const schema::RecordType& type_;
   const schema::RecordType* stored_type_;
+  bool is_brief_;
   std::size_t lookups_ = 0;
   std::unique_ptr<table::TableParts> parts_;
   std::optional<table::RowCursor> cursor_;

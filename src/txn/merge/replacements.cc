@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
+#include "base/value/fields.h"
+#include "base/value/large_value.h"
 #include "base/value/value_codec.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/edge_subjects.h"
@@ -207,6 +209,13 @@ class Replacements {
 
   static std::string value_key(std::string_view name, const Value& value) {
     base::ByteWriter key;
+    // A large value may be a reference in one row, and whole in another.
+    if (columnar::is_reference(value))
+      return fmt::format("{}:{}", name, columnar::reference_in(value).digest);
+    if (const Result<Value> document = columnar::canonical_document(value)) {
+      if (const auto large = columnar::large_encoding(*document))
+        return fmt::format("{}:{}", name, base::as_view(base::sha256(*large)));
+    }
     columnar::put_fields(key, {{std::string(name)}, {value}});
     const base::Hash128 hash = base::xxh3_128(key.view());
     return fmt::format("{:x}{:x}", hash.low, hash.high);

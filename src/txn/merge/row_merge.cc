@@ -371,7 +371,7 @@ Result<MergedChange> merge_stored_row(const MergedTable& table, const table::Ima
   rows[kBase] = std::move(base.row);
   BRAID_ASSIGN(rows[kTheirs], table.row(kTheirs, id, rows[kBase]));
   if (types[kOurs]) {
-    BRAID_ASSIGN(change.before, ours.row(types[kOurs]->id, id));
+    BRAID_ASSIGN(change.before, table.stored_row(ours, id));
   }
   change.is_merged = !base.rivals.empty() || rows[kTheirs] != rows[kBase] || table.needs_rewrite();
   if (change.is_merged) {

@@ -73,7 +73,10 @@ class ThreeWay {
 
   /// Nullopt if it must run again, with relaxed constraints or as a bulk merge.
   Result<std::optional<ThreeWayResult>> run(Conflicts conflicts, const Decisions& decisions) {
-    const IdSupply supply{ours_.root->catalogs->next_id(), ours_.version().previous.get()};
+    // Their schema may be one that a dry run has not committed.
+    const IdSupply supply{
+        std::max(ours_.root->catalogs->next_id(), theirs_.version().catalog->next_id()),
+        ours_.version().previous.get()};
     BRAID_ASSIGN(const MergedSchema merged,
                  merge_schemas(inputs_, changes_, relaxed_, relaxed_names_, supply, conflicts));
     const std::shared_ptr<const schema::Catalog>& catalog = merged.catalog;
@@ -195,7 +198,7 @@ class ThreeWay {
     BRAID_TRY(sight_.check_result(draft.schema(), tables, row_of));
     if (!sight_.is_restricted() || !store_.proposer.is_ours) return std::move(draft).finish();
     BRAID_ASSIGN(std::vector<TypeChange> totals, sight_.visible_totals(tables, row_of));
-    FinishedRows rows = std::move(draft).finish();
+    BRAID_ASSIGN(FinishedRows rows, std::move(draft).finish());
     rows.totals = std::move(totals);
     return rows;
   }
@@ -311,7 +314,7 @@ class ThreeWay {
       if (!is_rewritten && base.rivals.empty() && rows[kTheirs] == rows[kBase]) continue;
       std::optional<table::StoredRow> stored;
       if (types[kOurs]) {
-        BRAID_ASSIGN(stored, ours_.image.row(types[kOurs]->id, id));
+        BRAID_ASSIGN(stored, table.stored_row(ours_.image, id));
       }
       rows[kOurs] = table.project(kOurs, stored ? &stored->row : nullptr, rows[kBase]);
       if (!table.continues_ours()) stored.reset();

@@ -210,7 +210,8 @@ Result<MergePlan> plan_discard(const history::Store& store, const history::Commi
         .with("id", first.id)
         .with("remedy", "discard whole rows, together with those that they depend on");
   }
-  MergePlan plan{{MergeResult::Outcome::kMerged}, PlannedCommit{std::move(draft).finish()}};
+  BRAID_ASSIGN(FinishedRows finished, std::move(draft).finish());
+  MergePlan plan{{MergeResult::Outcome::kMerged}, PlannedCommit{std::move(finished)}};
   if (commit) plan.result.base = commit->id;
   plan.result.changes = plan.commit->rows.totals;
   return plan;

@@ -267,7 +267,8 @@ Result<MergePlan> plan_join(const history::Store& store, const history::CommitVi
   BRAID_TRY(check_amendment(source, draft, violations));
   if (!violations.empty())
     return Error(ErrorCode::constraint_violation, "nothing was joined: " + violations[0].message);
-  PlannedCommit commit{.rows = std::move(draft).finish(), .joined = joiner.take_joined()};
+  BRAID_ASSIGN(FinishedRows finished, std::move(draft).finish());
+  PlannedCommit commit{.rows = std::move(finished), .joined = joiner.take_joined()};
   if (!commit.joined.empty()) commit.marks.push_back({table::MarkKind::kJoined});
   MergeResult result{.changes = commit.rows.totals, .duplicates = joiner.take_report()};
   if (!commit.joined.empty()) result.outcome = MergeResult::Outcome::kMerged;

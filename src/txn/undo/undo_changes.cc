@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/table/large_values.h"
 #include "storage/table/plan_binder.h"
 #include "txn/merge/draft.h"
 #include "txn/undo/missed_rows.h"
@@ -143,7 +144,7 @@ class ChangeFinder {
     const MaybeRow& result = outcome.rows[kOurs];
     if (key.table == kDeclarations || changes_declarations_ || !result ||
         result != outcome.rows[kTheirs] || !outcome.doubts.empty() ||
-        memory_of(head) < kLargeRowBytes ||
+        (memory_of(head) < kLargeRowBytes && !table::has_references(head)) ||
         changes_.memory.bytes() < write::working_bytes(store) / 16)
       return;
     const schema::TypeRef type = versions_.type(key.table);

@@ -141,7 +141,8 @@ class UndoDraft {
     if (conflicts.are_all_resolved()) {
       std::map<RowKey, Patch> patches = remaining_patches(draft);
       std::vector<table::Mark> marks = mark_numbers(draft);
-      plan.commit = PlannedCommit{.rows = std::move(draft).finish(),
+      BRAID_ASSIGN(FinishedRows rows, std::move(draft).finish());
+      plan.commit = PlannedCommit{.rows = std::move(rows),
                                   .catalog = merged.catalog == own ? nullptr : merged.catalog,
                                   .marks = std::move(marks)};
       plan.result.outcome = MergeResult::Outcome::kMerged;

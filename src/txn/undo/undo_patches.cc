@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "storage/table/effects.h"
+#include "storage/table/large_values.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/row_naming.h"
 #include "storage/table/schemaless_row.h"
@@ -54,9 +55,11 @@ class PatchedRows final : public StreamedRows {
       BRAID_TRY(store_.step_row());
       const schema::TypeRef type{table::type_of(schema, key.table),
                                  schema.edge_type(key.table) != nullptr};
-      BRAID_ASSIGN(const auto before, head_.image.row(key.table, key.id));
+      BRAID_ASSIGN(auto before, table::brief_row(head_.image, key.table, key.id));
       MaybeRow after = patch != nullptr && before ? patch->applied_to(type, before->row)
                                                   : std::get<MaybeRow>(row);
+      BRAID_TRY(table::load_hashed_values(*type.record, before ? &before->row : nullptr,
+                                          after ? &*after : nullptr));
       hash.replace(*type.record, type.is_edge, before ? &before->row : nullptr,
                    after ? &*after : nullptr);
       BRAID_TRY(sink(type, summary.add(type, before, std::move(after))));

@@ -8,6 +8,7 @@
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/vector_models.h"
 #include "storage/table/embedded_vectors.h"
+#include "storage/table/large_values.h"
 
 namespace braid::merge::undo {
 namespace {
@@ -96,7 +97,9 @@ Result<MaybeRow> Versions::stored_row(const history::CommitView& version,
                                       const RowKey& last) const {
   MaybeRow found;
   for (const std::string& id : ids_of(last)) {
-    BRAID_ASSIGN(auto stored, version.image.row(last.table, id));
+    const bool has_same_schema = &version.image.schema() == &head_.image.schema();
+    BRAID_ASSIGN(auto stored, has_same_schema ? table::brief_row(version.image, last.table, id)
+                                              : version.image.row(last.table, id));
     if (!stored) continue;
     if (found || (id != last.id && version.branch.head == head_.branch.head))
       return Error(ErrorCode::unsupported, "a row has an id that a join had replaced");

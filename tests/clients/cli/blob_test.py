@@ -157,7 +157,9 @@ class Properties(BlobCase):
     def test_values_around_the_threshold_survive_queries_exports_and_schema_changes(self):
         values = {"e": b"", "s": b"hi", "t": B[:MIB // 4], "u": C[:MIB // 4 + 1], "v": A}
         self.load([node(name, photo=text(data), scan=text(b"s")) for name, data in values.items()])
-        self.assert_chunks(values["u"], A)
+        (value_file,) = [path for path in self.chunks().values()
+                         if values["t"][-32:] in path.read_bytes()]
+        self.assert_chunks(values["u"], A, value_file.read_bytes())
         self.apply(SCHEMA.replace("age: I32?  photo: Blob?",
                                   'image: Blob? @rename_from("photo") @index'), "--yes")
         for _ in ("as loaded", "compacted"):

@@ -5,6 +5,7 @@ import unittest
 
 import braid
 from refresh_case import FIRMS, RefreshCase, Typed
+from tiers import sized
 
 
 class SharedCells(RefreshCase):
@@ -74,6 +75,20 @@ class Unstored(RefreshCase):
         events = self.graph.command("outbox claim", consumer="mirror")["events"]
         self.assertEqual([event["commit"] for event in events], [self.head()])
         self.assertTrue(self.is_stored(b"Zebrawood"))
+
+    def test_a_dry_or_refused_refresh_with_a_new_column_or_many_rows_stores_none(self):
+        self.load()
+        self.set(1, "f.name = 'Alder Ltd'")
+        wider = "id,name,city\n1,Ash,Zebrawood\n2,Birch,Oslo\n3,Cedar,Bern\n"
+        longer = FIRMS.replace("Alder", "Ash") + "".join(
+            f"{key},Zebrawood\n" for key in range(4, sized(20_000, 300_000)))
+        for version in (wider, longer):
+            self.assertEqual(len(self.refresh(version, dry_run=True).conflicts), 1)
+            self.fails(braid.MergeConflictsError, self.refresh, version)
+            self.assertFalse(self.is_stored(b"Zebrawood"))
+        self.refresh(wider, strategy="theirs")
+        self.assertEqual(self.graph.query("MATCH (f:Firm {id: 1}) RETURN f.city").scalar(),
+                         "Zebrawood")
 
 
 class Expired(RefreshCase):

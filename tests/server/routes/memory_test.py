@@ -84,7 +84,8 @@ class Memory(ServerCase):
         self.assertLessEqual(self.metric("array_memory_bytes"), 8 * MIB)
 
     def test_an_update_counts_the_values_that_it_does_not_read(self):
-        self.create("schemaless", [{"type": "Doc", "data": {"list": [0] * 1000}}] * 1200)
+        lists = {name: [0] * 250 for name in "abcd"}  # each is too short for a value file
+        self.create("schemaless", [{"type": "Doc", "data": lists}] * 1200)
         self.braid("optimize")
         self.environment["BRAID_MEMORY_MIB"] = "64"
         error = self.refused("resource_limit", "mutate -e", "MATCH (d:Doc) SET d.rank = 1")

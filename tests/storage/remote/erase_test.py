@@ -86,6 +86,24 @@ class Erase(TruncationCase):
     def test_returned_rows_in_s3(self):
         self.erase_returned_rows_in(self.enterContext(Minio()))
 
+    def test_a_large_value_is_shared_and_erased_in_s3(self):
+        service = self.enterContext(Minio())
+        self.environment |= service.env | {"BRAID_CACHE_DIR": str(self.folder / "writer")}
+        self.graph = service.url("g")
+        self.braid("init --schema -", data=SCHEMA)
+        long = {name: "".join(secret(f"{name}{at}") for at in range(40)) for name in "ab"}
+        self.load([node("a", city=long["a"] + CITY), node("b", city=long["b"])])
+        self.braid("optimize")
+        self.json("mutate -e", "MATCH (p:Person) SET p.age = 7")
+        self.braid("optimize")
+        self.assertEqual(len([key for key in service.keys("g") if "blobs/" in key]), 1)
+        self.braid("erase --node Person a --yes")
+        self.environment["BRAID_CACHE_DIR"] = str(self.folder / "reader")
+        rows = self.json("query -e", "MATCH (p:Person) RETURN p.age AS age, p.city AS city")["rows"]
+        self.assertEqual(rows, [{"age": 7, "city": long["b"]}])
+        self.verify()
+        self.assertEqual(self.stored_texts(service), {})
+
     def test_s3(self):
         self.erase_in(self.enterContext(Minio()))
 

@@ -16,8 +16,10 @@ from graph_case import BRAID, GraphCase, edge, node
 from tiers import extended
 
 SCHEMA = """
-node Doc { name: String @key  body: String? }
-edge Cites: Doc -> Doc { body: String? }
+node Doc { name: String @key  body: String?
+  a: String?  b: String?  c: String?  d: String?  e: String? }
+edge Cites: Doc -> Doc { body: String?
+  a: String?  b: String?  c: String?  d: String?  e: String? }
 """
 PIECE_BYTES_MAX = 3_000_000
 FRAGMENTS = "objects/fragments/"
@@ -27,9 +29,14 @@ def name_of(number):
     return f"d{number:05}"
 
 
-def body_of(number, size=6000):
+def body_of(number, size=1000):
     """Text that does not compress, so that a search finds it in a packed file."""
     return base64.b64encode(random.Random(number).randbytes(size // 4 * 3)).decode()
+
+
+def wide(body):
+    """Properties of 6 KB, each of which is too short for a value file."""
+    return {"body": body} | {name: body_of(body + name) for name in "abcde"}
 
 
 def flipped(data):
@@ -56,10 +63,11 @@ class PiecesCase(GraphCase):
         parts = [body[at:at + 24].encode() for at in range(0, 240, 24)]
         return {key for key, data in self.files().items() if any(part in data for part in parts)}
 
-    def fill(self, count=1600, size=6000, schema=SCHEMA):
+    def fill(self, count=1600, size=1000, schema=SCHEMA):
         """About 10 MB."""
         self.bodies = {name_of(i): body_of(i, size) for i in range(count)}
-        rows = [node(name, "Doc", body=body) for name, body in self.bodies.items()]
+        rows = [node(name, "Doc", **(wide(body) if size == 1000 else {"body": body}))
+                for name, body in self.bodies.items()]
         if schema:
             self.create(schema, rows)
         else:
@@ -165,7 +173,7 @@ class DirectoryTest(OnEveryBackEnd, PiecesCase):
     def test_edges(self):
         bodies = {f"e{i:05}": body_of(i) for i in range(1600)}
         self.create(SCHEMA, [*(node(name_of(i), "Doc") for i in range(1601)),
-                             *(edge(name_of(i), name_of(i + 1), "Cites", id=name, body=body)
+                             *(edge(name_of(i), name_of(i + 1), "Cites", id=name, **wide(body))
                                for i, (name, body) in enumerate(bodies.items()))])
         self.cypher("MATCH (:Doc {name: 'd00005'})-[c]->() DELETE c")
         self.check_replaces([bodies.pop("e00005")], self.clean)
@@ -218,9 +226,13 @@ class DirectoryTest(OnEveryBackEnd, PiecesCase):
         self.verify()
 
     def fill_oversized(self):
-        """A row that compresses misleads the writer about the next ones, so a file gets 5 MB."""
-        self.bodies = {name_of(i): body_of(i) if i else "x" * 2_600_000 for i in range(820)}
-        self.create(SCHEMA, [node(name, "Doc", body=body) for name, body in self.bodies.items()])
+        """Rows that compress mislead the writer about the next ones, so a file gets 5 MB."""
+        self.bodies = {name_of(i): body_of(i) for i in range(820)}
+        plain = {f"c{i}": f"{i:x<1000}" for i in range(440)}
+        self.create(SCHEMA, [
+            *(node(name, "Doc", **dict.fromkeys(wide(body), body)) for name, body in plain.items()),
+            *(node(name, "Doc", **wide(body)) for name, body in self.bodies.items())])
+        self.bodies |= plain
         self.assertGreater(max(map(len, self.files(FRAGMENTS).values())), 4_500_000)
 
     @extended
@@ -355,7 +367,8 @@ class S3Test(OnEveryBackEnd, SharedCase):
         proxy = self.use_proxy()
         self.bodies = {name_of(i): body_of(i) for i in range(1600)}
         (self.folder / "rows.jsonl").write_text("".join(
-            json.dumps(node(name, "Doc", body=body)) + "\n" for name, body in self.bodies.items()))
+            json.dumps(node(name, "Doc", **wide(body))) + "\n"
+            for name, body in self.bodies.items()))
         load = f"load --data {self.folder}/rows.jsonl"
         self.kill_at_second_piece(proxy, load)
         self.check_rows({})

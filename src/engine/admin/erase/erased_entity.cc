@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "engine/admin/erase/pattern_rows.h"
+#include "storage/fragments/chunk_store.h"
 #include "storage/state/keys.h"
+#include "storage/table/value_usage.h"
 #include "txn/commit/record.h"
 
 namespace braid::engine {
@@ -42,10 +44,8 @@ class EntityFinder {
         files, [this](const auto& file) { return !entity_.rows.contains(file.second.pin->table); });
     for (const auto& [object, file] : files) BRAID_TRY(search_file(file));
     // Only now are all edges known: a version in this file may have other endpoints.
-    for (auto& [object, file] : files) {
-      BRAID_TRY(find_ordinals(file));
-      if (!file.ordinals.empty()) entity_.files.push_back(std::move(file));
-    }
+    for (auto& [object, file] : files) BRAID_TRY(find_ordinals(file));
+    BRAID_TRY(choose_files(std::move(files)));
     for (const auto& [table, ids] : entity_.rows)
       (node_tables_.contains(table) ? entity_.nodes : entity_.edges) += ids.size();
     if (const auto& first = root_.catalogs->schema_at(manifest::kFirstCatalog);
@@ -242,6 +242,28 @@ class EntityFinder {
         note_end(table, cursor.id(), direction, node);
       }
       BRAID_TRY(cursor.next());
+    }
+    return Unit{};
+  }
+
+  // A value of an expired version may still be in a file that other rows use, so each value file
+  // with an unused value is replaced.
+  Status choose_files(std::map<std::string, AffectedFile> files) {
+    BRAID_ASSIGN(const bool has_values, store_.fragments.chunks().has_files());
+    table::ValueUsage usage;
+    for (const auto& [object, file] : files) {
+      if (!has_values || entity_.rows.at(file.pin->table).empty()) continue;
+      BRAID_ASSIGN(const auto rows, open(file));
+      BRAID_TRY(usage.add(*rows, *file.type, file.ordinals));
+    }
+    entity_.value_files = usage.partly_used();
+    for (auto& [object, file] : files) {
+      if (file.ordinals.empty()) {
+        if (entity_.value_files.empty()) continue;
+        BRAID_ASSIGN(const auto rows, open(file));
+        if (!table::names_any(*rows, entity_.value_files)) continue;
+      }
+      entity_.files.push_back(std::move(file));
     }
     return Unit{};
   }

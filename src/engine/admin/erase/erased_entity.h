@@ -43,6 +43,8 @@ struct ErasedEntity {
   /// The ids that were found, for every table that could have one.
   IdsByTable rows = {};
   std::vector<AffectedFile> files = {};
+  /// They hold a value that no other row refers to. `files` has each fragment that names one.
+  std::set<table::ValueFileName> value_files = {};
   std::uint64_t nodes = 0;
   std::uint64_t edges = 0;
   /// For each end of an edge table, the named node tables that it can refer to.

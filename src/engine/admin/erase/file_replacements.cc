@@ -32,11 +32,11 @@ Result<FileReplacements> FileReplacements::write(fragments::FragmentStore& store
   fragments::FoldFiles sink(store, operation);
   std::map<TableId, std::uint64_t> sizes = largest_table_bytes(layers);
   for (const AffectedFile& file : entity.files) {
-    BRAID_ASSIGN(auto copy,
-                 table::RewrittenFragment::write(store,
-                                                 {*file.pin, file.type, file.is_edge, file.ordinals,
-                                                  std::nullopt, sizes[file.pin->table]},
-                                                 sink));
+    BRAID_ASSIGN(auto copy, table::RewrittenFragment::write(
+                                store,
+                                {*file.pin, file.type, file.is_edge, file.ordinals, std::nullopt,
+                                 sizes[file.pin->table], entity.value_files},
+                                sink));
     made.copies_.emplace(file.pin->object, std::move(copy));
   }
   for (const table::PinnedFragment& pinned : layers.all()) {

@@ -47,7 +47,10 @@ Result<bool> LostValues::find() {
       for (const auto& [cell, value] : cells) {
         const Status whole = store_.fragments.chunks().verify(value);
         if (whole) continue;
-        if (whole.error().code() != ErrorCode::corrupt) return whole.error();
+        // A lost value file is as a lost fragment.
+        if (whole.error().code() != ErrorCode::corrupt ||
+            cell.batch == table::FragmentCell::kValueFiles)
+          return whole.error();
         lost_.emplace(value.digest, value.size_bytes);
         files_.try_emplace(pinned.pin->object, AffectedFile{pinned, branch, {}})
             .first->second.values.insert(value.digest);

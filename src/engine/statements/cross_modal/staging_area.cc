@@ -14,6 +14,7 @@
 #include "storage/table/effects.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/kept_keys.h"
+#include "storage/table/large_values.h"
 #include "storage/table/plan_binder.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/row_hash.h"
@@ -333,8 +334,10 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
     const bool is_edge = staged.schema().edge_type(table_id) != nullptr;
     std::vector<table::RowChange> rows;
     for (const std::string& id : ids) {
-      BRAID_ASSIGN(auto before, snapshot_.image().whole().row(table_id, id));
-      BRAID_ASSIGN(auto after, staged.row(table_id, id));
+      BRAID_ASSIGN(auto before, table::brief_row(snapshot_.image().whole(), table_id, id));
+      BRAID_ASSIGN(auto after, table::brief_row(staged, table_id, id));
+      BRAID_TRY(table::load_hashed_values(type, before ? &before->row : nullptr,
+                                          after ? &after->row : nullptr));
       if (before && after) {
         const bool has_moved = table::note_move(table_id, before->row, after->row, out.moved);
         const bool is_changed = has_moved || !table::same_values(before->row, after->row);

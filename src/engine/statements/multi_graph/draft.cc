@@ -14,6 +14,7 @@
 #include "engine/statements/statement_write.h"
 #include "engine/statements/stored_rows.h"
 #include "storage/table/kept_keys.h"
+#include "storage/table/large_values.h"
 #include "txn/commit/hold.h"
 #include "txn/domain/multi_graph/multi_graph_domain.h"
 #include "txn/write/embedded_write.h"
@@ -117,6 +118,9 @@ Result<multi_graph::Images> Draft::finish() {
                           options_.purpose);
   images.marks = std::move(built.marks);
   images.counts = built.counts;
+  for (table::TableChanges& changed : built.changes.tables) {
+    for (table::RowChange& change : changed.rows) BRAID_TRY(table::load_values(change.row));
+  }
   images.after = table::encode(built.changes, image.schema()).bytes;
   BRAID_TRY(reverse_changes(built.changes, image));
   images.before = table::encode(built.changes, image.schema()).bytes;

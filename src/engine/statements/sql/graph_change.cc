@@ -148,7 +148,8 @@ Status change_graph_table(StatementRun& run, const FreshId& fresh_id) {
     } else if (const auto [id, is_new] = ids.insert(id_text(rows[i][0]));
                is_new && action == "update") {
       if (use != table::RowUse()) builder.uses().add(target->type->id, *id, use);
-      BRAID_TRY(builder.update(target->type->id, *id, row.assigned));
+      BRAID_TRY(builder.update(target->type->id, *id, row.assigned, nullptr,
+                               table::Reading::kReferences));
     }
   }
   if (action != "delete") return Unit{};

@@ -7,6 +7,7 @@
 
 #include "query/runtime/schemaless/derived_views.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/large_values.h"
 #include "storage/table/schemaless_row.h"
 #include "storage/table/statistics.h"
 
@@ -107,8 +108,28 @@ class ScanOpener {
     return nullptr;
   }
 
+  /// Returns the row with the large values of the requested columns.
+  Result<table::RowImage> with_values(table::RowImage row) const {
+    const auto load = [&](const table::LargeCell& cell, Value& value) -> Status {
+      const auto shows = [&](const Column& column) {
+        return column.role == Column::Role::kMember
+                   ? table_.label->columns[column.slot].name == cell.member
+                   : column.role == Column::Role::kValue && column.slot == cell.column;
+      };
+      return std::ranges::any_of(scan_.request.columns, shows) ? table::load_values(value) : Unit{};
+    };
+    BRAID_TRY(table::for_each_large(*table_.type, row, load));
+    return row;
+  }
+
   Status add(const table::RowImage& stored) {
     if (table_.label && !table::has_label_or_type(stored, {&table_.label->name, 1})) return Unit{};
+    if (!table::has_references(stored)) return add_values(stored);
+    BRAID_ASSIGN(const table::RowImage whole, with_values(stored));
+    return add_values(whole);
+  }
+
+  Status add_values(const table::RowImage& stored) {
     Row& row = scan_.rows.emplace_back();
     std::uint64_t bytes = 2 * sizeof(Row);
     row.reserve(scan_.request.columns.size());
@@ -127,7 +148,8 @@ class ScanOpener {
     scan_.access = access;
     for (const std::string& id : ids_) {
       if (sources_.reads != nullptr) sources_.reads->read_key(table_.type->id, id);
-      BRAID_ASSIGN(const auto stored, sources_.image.row(table_.type->id, id));
+      BRAID_ASSIGN(const auto stored,
+                   sources_.image.row(table_.type->id, id, table::Reading::kReferences));
       if (stored) BRAID_TRY(add(stored->row));
     }
     return Unit{};

@@ -41,6 +41,7 @@ Result<bool> StoredList::locate(const StoredRow& row, const schema::RecordType& 
     return true;
   }
   if (!type.is_schemaless) {
+    if (row.block->source->has_references(row.block->batch, position)) return false;
     BRAID_ASSIGN(const auto* const array, row.block->values_at(position, row.offset));
     if (array == nullptr || array->is_null(row.offset)) return true;
     elements_ = &array->child();

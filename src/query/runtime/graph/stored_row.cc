@@ -5,6 +5,7 @@
 #include "base/util/coding.h"
 #include "base/value/document.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/large_values.h"
 
 namespace braid::runtime {
 namespace {
@@ -56,6 +57,10 @@ Result<const arrow::Array*> checked_array(const StoredRow& row, std::size_t posi
 }  // namespace
 
 Result<Datum> view_of(const Value& value, datum::F32As f32_as) {
+  if (columnar::is_reference(value)) {
+    BRAID_ASSIGN(const Value loaded, table::load_value(value));
+    return datum::from_value(loaded, f32_as);
+  }
   if (const auto* text = value.as<std::string>(); text && value.tag() == Value::Tag::kNone) {
     return Datum::view(*text);
   }
@@ -136,6 +141,14 @@ Result<Datum> StoredRow::property_at(const schema::RecordType& type, std::size_t
                                      datum::F32As f32_as, const datum::Budget* budget) const {
   if (image != nullptr) return view_of(image->values[position], f32_as);
   const columnar::PropertyType& declared = type.properties[position].type;
+  if (declared.kind == ScalarKind::blob && declared.shape == Shape::scalar) {
+    BRAID_ASSIGN(const Value blob, block->source->value({block->batch, offset}, position));
+    return datum::from_value(blob, f32_as);
+  }
+  if (block->source->has_references(block->batch, position)) {
+    BRAID_ASSIGN(const auto view, block->source->document_at({block->batch, offset}, position));
+    return view_of_document(view, budget);
+  }
   if (declared.shape != Shape::list &&
       (declared.kind == ScalarKind::string || declared.kind == ScalarKind::json)) {
     BRAID_ASSIGN(const auto bytes, block->source->bytes_at({block->batch, offset}, position));
@@ -152,14 +165,9 @@ Result<Datum> StoredRow::property_at(const schema::RecordType& type, std::size_t
   }
   BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, position));
   if (array == nullptr) return Datum();
-  if (declared.shape != Shape::list) {
-    if (declared.kind == ScalarKind::blob) {
-      BRAID_ASSIGN(const Value blob, block->source->value({block->batch, offset}, position));
-      return datum::from_value(blob, f32_as);
-    }
-    if (declared.shape == Shape::scalar)
-      return view_of_scalar(*array, declared.kind, offset, f32_as);
-  } else if (budget != nullptr && array->list(offset).size > kUncheckedElementsMax) {
+  if (declared.shape == Shape::scalar) return view_of_scalar(*array, declared.kind, offset, f32_as);
+  if (declared.shape == Shape::list && budget != nullptr &&
+      array->list(offset).size > kUncheckedElementsMax) {
     BRAID_TRY(budget->check_room(array->list(offset).size * kDecodedElementBytes));
   }
   if (!is_plain_list(declared))

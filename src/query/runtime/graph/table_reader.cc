@@ -156,7 +156,8 @@ Status TableReader::load(Local& entry) {
   }
   const auto* const at = std::get_if<table::FragmentPointer>(&entry.pointer->place);
   if (at == nullptr) {
-    BRAID_ASSIGN(table::StoredRow stored, image.read(type_->id, *entry.pointer));
+    BRAID_ASSIGN(table::StoredRow stored,
+                 image.read(type_->id, *entry.pointer, table::Reading::kReferences));
     entry.image = std::make_unique<table::RowImage>(std::move(stored.row));
     entry.row = {entry.image.get()};
     return Unit{};
@@ -220,12 +221,13 @@ Result<std::optional<table::StoredRow>> TableReader::copy_of(Element element) co
     const table::RowNumber number = number_of(element);
     if (const table::RowImage* const delta = rows_->delta(number))
       return std::optional(table::StoredRow{rows_->delta_stamp(number), *delta});
-    BRAID_ASSIGN(table::StoredRow stored, rows_->base()->read(number));
+    BRAID_ASSIGN(table::StoredRow stored, rows_->base()->read(number, table::Reading::kReferences));
     return std::optional(std::move(stored));
   }
   const std::optional<table::RowPointer>& pointer = local(element).pointer;
   if (!pointer) return std::nullopt;
-  BRAID_ASSIGN(table::StoredRow stored, context_.source.image.read(type_->id, *pointer));
+  BRAID_ASSIGN(table::StoredRow stored,
+               context_.source.image.read(type_->id, *pointer, table::Reading::kReferences));
   if (stored.row.id != id(element)) return missing_row(id(element));
   return std::optional(std::move(stored));
 }

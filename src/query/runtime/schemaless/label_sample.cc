@@ -54,8 +54,9 @@ Status sample_properties(const table::Fragment& rows, table::FragmentPlace place
                          LabelSample& out) {
   ++out.size;
   std::string scratch;
-  BRAID_ASSIGN(const std::string_view document,
-               rows.bytes_at(place, schema::kPropertiesProperty, scratch));
+  BRAID_ASSIGN(
+      const std::string_view document,
+      rows.bytes_at(place, schema::kPropertiesProperty, scratch, table::Reading::kReferences));
   if (document.empty()) return Unit{};
   return columnar::for_each_member(document, [&](std::string_view name, std::string_view member) {
     if (out.properties.size() == kSampledPropertiesMax && !out.properties.contains(name)) return;
@@ -74,7 +75,8 @@ Result<std::vector<std::string>> sampled_labels(const table::Image& image, Table
                                                 const table::RowPointer& pointer) {
   const auto* const at = std::get_if<table::FragmentPointer>(&pointer.place);
   if (at == nullptr) {
-    BRAID_ASSIGN(const table::StoredRow stored, image.read(nodes, pointer));
+    BRAID_ASSIGN(const table::StoredRow stored,
+                 image.read(nodes, pointer, table::Reading::kReferences));
     return table::labels_or_type(stored.row);
   }
   table::RowImage row;

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "base/value/document.h"
+#include "base/value/large_value.h"
 #include "query/datum/compare.h"
 #include "query/runtime/graph/stored_row.h"
 #include "query/runtime/schemaless/member_block.h"
@@ -40,6 +41,12 @@ Result<std::uint32_t> indexed_hash(const table::RowBlock& block, const runtime::
 Result<std::uint32_t> indexed_hash(const table::RowImage& row, std::string_view property) {
   const Value* const member = columnar::find_member(table::schemaless_properties(row), property);
   if (member == nullptr || member->is<Value::List>() || member->is<Value::Object>()) return 0U;
+  if (columnar::is_reference(*member)) {
+    const auto kind = columnar::reference_in(*member).kind();
+    if (kind == columnar::DocumentView::Kind::kList ||
+        kind == columnar::DocumentView::Kind::kObject)
+      return 0U;
+  }
   BRAID_ASSIGN(const datum::Datum value, runtime::view_of(*member, datum::F32As::exact));
   return indexed_hash(value);
 }

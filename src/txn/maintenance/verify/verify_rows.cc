@@ -5,10 +5,25 @@
 
 #include <fmt/format.h>
 
+#include "storage/table/large_values.h"
 #include "txn/maintenance/verify/verify_heads.h"
 
 namespace braid::verify {
 namespace {
+
+/// Gives each reference of a row the value of the row that it replaces (T21).
+Status take_values(const schema::RecordType& type, const std::optional<table::RowImage>& replaced,
+                   table::RowImage& row) {
+  return table::for_each_large(
+      type, row, [&](const table::LargeCell& cell, Value& value) -> Status {
+        if (!columnar::is_reference(value)) return Unit{};
+        const Value* const earlier = replaced ? table::value_in(type, *replaced, cell) : nullptr;
+        if (earlier == nullptr || !columnar::stands_for(value, *earlier))
+          return table::unplaced_reference();
+        value = *earlier;
+        return Unit{};
+      });
+}
 
 std::string to_text(const table::FragmentSummary& summary) {
   return fmt::format("{} rows, {} to {}", summary.rows, summary.first_id, summary.last_id);
@@ -260,17 +275,25 @@ Status VerifiedRows::change_row(const table::RowChange& change, const Scope& sco
               .with("actual", change.previous.value));
   }
   const bool removed = change.kind == table::ChangeKind::remove;
-  const table::RowImage* const is = removed ? nullptr : &change.row;
+  std::optional<table::RowImage> was;
   if (before.is_live()) {
     using enum RowVersions::Access;
-    BRAID_ASSIGN(const auto was, rows_.read(before, scope.type, is_inline ? kPoint : kScan));
-    scope.hash.replace(scope.type, source.is_edge, &was, is);
-  } else if (!removed) {
-    scope.hash.replace(scope.type, source.is_edge, nullptr, is);
+    BRAID_ASSIGN(was, rows_.read(before, scope.type, is_inline ? kPoint : kScan));
   }
+  const table::RowImage* is = removed ? nullptr : &change.row;
+  table::RowImage whole;
+  if (table::has_references(change.row)) {
+    whole = change.row;
+    const Status taken = take_values(scope.type, was, whole);
+    if (!taken && !rows_.is_unknown(scope.type.id, scope.lineage))
+      return taken.error().with("position", commit.position.value).with("id", change.row.id);
+    if (!taken) return Unit{};
+    is = &whole;
+  }
+  if (was || !removed) scope.hash.replace(scope.type, source.is_edge, was ? &*was : nullptr, is);
   RowVersion after{commit.branch, commit.position, removed ? Position{} : commit.position,
                    scope.source, ordinal};
-  if (is_inline && !removed) rows_.copy(change.row, after);
+  if (is_inline && !removed) rows_.copy(*is, after);
   if (is_inline || removed || before.is_live())
     folds_.add_changed(scope.type.id, commit, change.row.id);
   rows_.put(std::move(key), after);
