@@ -42,7 +42,7 @@ void encode_values(base::ByteWriter& writer, const RowChange& change,
 void encode_row(base::ByteWriter& writer, const RowChange& change, const schema::RecordType& type,
                 bool is_edge) {
   if (!has_references(change.row)) return encode_values(writer, change, type, is_edge, 0);
-  BRAID_ASSERT(change.kind == ChangeKind::update);  // T21
+  BRAID_ASSERT(change.kind == ChangeKind::update);
   base::ByteWriter references;
   const auto takes = [&](std::size_t column, std::string_view member, const Value& value) {
     if (!columnar::is_reference(value)) return false;

@@ -136,6 +136,42 @@ Result<Value> Fragment::value(FragmentPlace place, std::size_t property, Reading
   return resolved.error();
 }
 
+Result<std::optional<std::string_view>> Fragment::bytes_at(FragmentPlace place,
+                                                           std::size_t property) const {
+  using Found = std::optional<std::string_view>;
+  const auto& index = columns_.properties[property];
+  if (!index) return Found();
+  if (type_->properties[property].type.kind == columnar::ScalarKind::string &&
+      is_referring(place.batch, *index)) {
+    BRAID_ASSIGN(const columnar::DocumentView text, document_at(place, property));
+    return text.kind == columnar::DocumentView::Kind::kNull ? Found() : Found(text.bytes);
+  }
+  return with_column(place.batch, *index, [&](const Column& column) -> Result<Found> {
+    if (column.is_null(place.row)) return Found();
+    BRAID_ASSIGN(const std::string_view bytes, column.kept_text(place.row));
+    return Found(bytes);
+  });
+}
+
+Result<std::string_view> Fragment::bytes_at(FragmentPlace place, std::size_t property,
+                                            std::string& scratch, Reading reading) const {
+  const auto& index = columns_.properties[property];
+  if (!index) return std::string_view();
+  if (reading == Reading::kValues && is_referring(place.batch, *index)) {
+    BRAID_ASSIGN(const Value whole, value(place, property));
+    if (whole.is_null()) return std::string_view();
+    const bool is_text = type_->properties[property].type.kind == columnar::ScalarKind::string;
+    const auto* const text = is_text ? whole.as<std::string>() : nullptr;
+    scratch = text != nullptr ? *text : columnar::encode_stored_document(whole);
+    return std::string_view(scratch);
+  }
+  const auto read = [&](const Column& column) -> Result<std::string_view> {
+    if (column.is_null(place.row)) return std::string_view();
+    return column.text(place.row, scratch);
+  };
+  return with_column(place.batch, *index, read, Reading::kReferences);
+}
+
 Result<columnar::arrow::ArrayPointer> Fragment::with_values(std::size_t batch,
                                                             std::size_t index) const {
   const auto property = static_cast<std::size_t>(

@@ -23,7 +23,7 @@ using columnar::is_reference;
 
 static_assert(std::is_trivially_copyable_v<ValuePlace>);
 
-/// Whether replay or a check of the row reads the value (T22).
+/// Whether replay or a check of the row reads the value.
 bool is_constrained(const schema::Schema& schema, const schema::RecordType& type,
                     const LargeCell& cell) {
   const std::string_view name =

@@ -5,9 +5,9 @@
 // place of each large value that is stored outside the row. A writer passes those references on, so
 // an update of `rank` neither reads the row's embedding nor stores it again.
 //
-// Invariants
-//   T21 A reference in a record stands for the value that the same cell of the replaced row has.
-//   T22 A reference in a record stands for no value that an index or a constraint reads.
+// A reference in a record stands for the value that the same cell of the replaced row has, which
+// `verify` checks. It never stands for a value that a typed index or a constraint reads, because
+// replay has only the record.
 // Layer: table. Threads: pure functions.
 #pragma once
 
@@ -93,7 +93,7 @@ Status share_equal_values(const schema::RecordType& type, RowImage& stored, RowI
 /// Loads the values that RowHash::replace() needs. One of the rows may be null.
 Status load_hashed_values(const schema::RecordType& type, RowImage* before, RowImage* after);
 
-/// Establishes T21 and T22. Each large value of an update that equals that of the row in `image`
+/// Prepares rows for a record. Each large value of an update that equals that of the row in `image`
 /// becomes a reference, and each other reference is loaded. `schema` is that of the changes.
 Status refer_to_replaced_rows(const Image& image, const schema::Schema& schema, ChangeSet& changes);
 

@@ -49,7 +49,9 @@ class Case(FolderCase):
     def setUp(self):
         super().setUp()
         self.graph = braid.init(self.path, self.schema) if self.schema else braid.connect(self.path)
-        self.addCleanup(lambda: self.graph.close())
+
+    def tearDown(self):
+        self.graph.close()
 
     def create(self, docs, graph=None):
         (graph or self.graph).execute("UNWIND $docs AS doc CREATE (d:Doc) SET d = doc",
@@ -97,6 +99,15 @@ class Storage(Case):
         self.assertEqual(self.value_files(), stored)
         self.assertLessEqual(self.copies(text(7)), 2)  # the first record, and the value file
         self.assertEqual(self.rows()[7], doc(7) | {"rank": 2, "tags": ["seven"]})
+        self.verify()
+
+    def test_a_unique_constraint_on_a_large_value_holds_after_a_replay(self):
+        self.create([doc(key) for key in range(3)])
+        self.graph.command("optimize")
+        self.graph.execute("CREATE CONSTRAINT FOR (d:Doc) REQUIRE d.text IS UNIQUE")
+        self.graph.execute("MATCH (d:Doc) SET d.rank = 1")
+        self.reopen()
+        self.fails(braid.ConstraintViolationError, self.create, [doc(1) | {"key": 9}])
         self.verify()
 
     def test_a_bulk_update_shares_the_value_files(self):
@@ -201,7 +212,8 @@ class Storage(Case):
             "row_rules": [{"actors": "*", "type": "Doc", "where": rule}]}))
         url = self.serve(self.path, "--identities", "ids", "--policy", "policy.yaml").url
         self.graph = braid.open(url + "/graphs/g", token=token)
-        self.assertEqual(self.graph.execute("MATCH (d:Doc) SET d.rank = 5").receipt.nodes_updated, 2)
+        done = self.graph.execute("MATCH (d:Doc) SET d.rank = 5")
+        self.assertEqual(done.receipt.nodes_updated, 2)
         self.assertEqual(self.rows(), [doc(key) | {"rank": 5} for key in (1, 2)])
 
     def test_each_reader_finds_the_values_that_an_update_has_kept(self):
@@ -224,8 +236,8 @@ class Storage(Case):
                                              (("text", wanted), ("vector", vector(7)))
                                              if "$" + name in query})
             self.assertEqual(found.column(), [7], query)
-        self.assertEqual(self.graph.query("SELECT text FROM Doc WHERE key = 7", lang="sql").column(),
-                         [wanted])
+        found = self.graph.query("SELECT text FROM Doc WHERE key = 7", lang="sql")
+        self.assertEqual(found.column(), [wanted])
         self.assertIn(wanted, self.cli("export", self.path))
         self.assertIn(wanted, self.cli("show", self.path, commit, "--json"))
         change = next(each for each in self.graph.diff(commit + "~1") if each.after["key"] == 7)
@@ -323,7 +335,8 @@ class Kills(Case):
             self.graph = braid.open(self.path)
             rows = self.rows()
             self.assertIn(rows[0]["text"], (text(0), text(0)[::-1]))
-            self.assertEqual(rows[1:], [doc(key) | {"rank": rows[0]["rank"]} for key in range(1, 40)])
+            rank = {"rank": rows[0]["rank"]}
+            self.assertEqual(rows[1:], [doc(key) | rank for key in range(1, 40)])
             self.verify()
 
 

@@ -12,6 +12,7 @@
 #include "braid/multi_graph.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/cross_modal/staging_area.h"
+#include "engine/statements/query_cache.h"
 #include "txn/commit/returned_rows.h"
 #include "txn/domain/multi_graph/images.h"
 #include "txn/write/write_operation.h"

@@ -11,7 +11,7 @@
 namespace braid::verify {
 namespace {
 
-/// Gives each reference of a row the value of the row that it replaces (T21).
+/// Gives each reference of a row the value of the row that it replaces.
 Status take_values(const schema::RecordType& type, const std::optional<table::RowImage>& replaced,
                    table::RowImage& row) {
   return table::for_each_large(
