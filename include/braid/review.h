@@ -57,8 +57,17 @@ struct ListOptions {
 struct CheckOptions {
   /// That of the intended merge.
   std::optional<Fence> fence = {};
-  /// Whether to look for likely duplicates, and for names in the checks that no row has.
+  /// Whether to look for likely duplicates, and for names in the checks that no row has. Without
+  /// it, the result has those that an earlier check of the same commits has found.
   bool warns = true;
+};
+
+/// What a list shows of an open request. A part is absent if it cannot be determined.
+struct Assessment {
+  /// The number of rows that the source changes, under the caller's row rules.
+  std::optional<std::uint64_t> size = {};
+  /// The result of check() without `warns`.
+  std::optional<Readiness> readiness = {};
 };
 
 /// `already_exists` {request} if these branches have an open request.
@@ -91,6 +100,8 @@ Result<ReviewReceipt> give_verdict(Graph& graph, std::uint64_t number, Verdict v
 
 /// Plans the merge and runs the checks. Writes nothing.
 Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOptions& options = {});
+/// For a request from list() or get(). Fails only for damage, or if the call is cancelled.
+Result<Assessment> assess(const Graph& graph, const Request& request);
 /// Runs the checks and merges `commit`, which must be the head of the source. The target replaces
 /// `options.branch`, and the strategy must be kFail. Conflicts are reported as by Graph::merge().
 Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& commit,

@@ -18,6 +18,7 @@
 #include "storage/search/embedding/client.h"
 #include "storage/state/memory_state.h"
 #include "txn/commit/record.h"
+#include "txn/history/outlines.h"
 #include "txn/maintenance/low_space.h"
 #include "txn/maintenance/sweeper.h"
 #include "txn/projection/runner.h"
@@ -156,6 +157,8 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   changes_ = std::make_unique<commit::LogChangeSource>(*log_);
   store_.emplace(history::Store{graph_, env_, *log_, *changes_, *fragments_, *names_, roots_,
                                 options_.domains});
+  outlines_ = std::make_unique<history::OutlineCache>();
+  store_->outlines = outlines_.get();
   store_->row_filter = make_row_filter_source(views_);
   const recovery::ReplayInto into =
       read_only && shared_ == nullptr ? recovery::ReplayInto::overlay : recovery::ReplayInto::state;

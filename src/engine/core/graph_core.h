@@ -254,6 +254,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<const recovery::Checkpoints> checkpoints_;  // of a state in files
   std::unique_ptr<history::Names> names_;
   std::unique_ptr<commit::LogChangeSource> changes_;
+  std::unique_ptr<history::OutlineCache> outlines_;
   std::unique_ptr<env::FileSystem> memory_files_;  // of a graph without a directory
   std::unique_ptr<fragments::FragmentStore> fragments_;
   std::shared_ptr<search::SegmentCache> segments_;

@@ -122,20 +122,9 @@ Value check_value(const review::CheckResult& result, bool keeps_types) {
 /// `size`, `conflicts`, `checks` and `ready`. One request that cannot be checked spoils no list.
 Result<std::vector<Value>> assessment_cells(const Graph& graph, const review::Request& request) {
   std::vector<Value> cells(4);
-  if (request.state != review::State::kOpen) return cells;
-  const auto is_fault = [](const Error& error) {
-    return error.kind() == ErrorKind::kCorrupt || error.code() == ErrorCode::cancelled;
-  };
-  if (const auto changes = review::changes(graph, request)) {
-    std::uint64_t rows = 0;
-    for (const TypeChange& each : changes->totals)
-      rows += each.inserted + each.updated + each.deleted;
-    cells[0] = rows;
-  } else if (is_fault(changes.error())) {
-    return changes.error();
-  }
-  const auto found = review::check(graph, request.number, {.warns = false});
-  if (!found && is_fault(found.error())) return found.error();
+  BRAID_ASSIGN(const review::Assessment assessed, review::assess(graph, request));
+  if (assessed.size) cells[0] = *assessed.size;
+  const std::optional<review::Readiness>& found = assessed.readiness;
   if (!found) return cells;
   cells[1] = std::uint64_t{found->plan.conflicts.size()};
   if (!found->checks.empty()) {

@@ -4,6 +4,7 @@
 // Layer: datum. Threads: functions are immutable; an accumulator belongs to one thread.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -18,10 +19,17 @@ namespace braid::datum {
 
 struct CallContext {
   Budget& budget;
-  /// When the statement began.
-  DateTime now;
+  /// When the statement began. Functions read it through now_ms().
+  DateTime began;
   /// The state of a generator that is seeded once for each statement.
   std::uint64_t random = 0;
+  /// If not null, it is set once the statement's result may depend on the time.
+  std::atomic<bool>* has_read_clock = nullptr;
+
+  std::int64_t now_ms() const {
+    if (has_read_clock != nullptr) has_read_clock->store(true, std::memory_order_relaxed);
+    return began.ms;
+  }
 };
 
 using Arguments = std::span<const ColumnPointer>;

@@ -68,6 +68,8 @@ struct Request {
   std::shared_ptr<EffectsHolder> effects = {};
   /// table::content_hash_salt(), if the statement writes.
   std::uint64_t hash_salt = 0;
+  /// CallContext::has_read_clock.
+  std::atomic<bool>* has_read_clock = nullptr;
 
   algebra::Recording recording() const {
     if (!first_id) return algebra::Recording::none;
@@ -100,7 +102,7 @@ struct Context {
         root(*this),
         own_budget(std::in_place, request.clock, request.limits),
         budget(*own_budget),
-        calls{budget, request.now, request.random_seed},
+        calls{budget, request.now, request.random_seed, request.has_read_clock},
         graph({source, request.options, budget, plan.f32_as}),
         evaluator(*this),
         may_skip_errors(plan.may_skip_errors),
@@ -126,7 +128,7 @@ struct Context {
         request(parent.request),
         root(parent),
         budget(thread_budget),
-        calls{budget, request.now},
+        calls{budget, request.now, 0, request.has_read_clock},
         graph({source, request.options, budget, parent.graph.context().f32_as}),
         evaluator(*this),
         may_skip_errors(parent.may_skip_errors),

@@ -25,6 +25,8 @@ constexpr double kViewLookupsMin = 16;
 constexpr double kUnflushedRowsPerLookup = 2;
 // Deriving a view over this many records is always worth it.
 constexpr std::uint64_t kNearRecords = 256;
+// Each fork at which a view is built takes a few frames of the stack.
+constexpr int kForksUpMax = 16;
 
 /// Opens the fragments of the three tables, and the stored topology.
 env::ReadAhead::Reads reads_of_topology(const table::Image& image, const schema::EdgeType& edge) {
@@ -71,14 +73,15 @@ Result<base::Hash128> ImageViews::origin(const table::Image& image, const ViewCa
 }
 
 // The first view of a branch or transaction is derived from the one at its fork, which is cached
-// for the parent. Its siblings, and the parent itself, then share that work.
+// for the parent, and so on up the lineage. Its siblings, and the parent itself, then share that
+// work. So the view of main advances even if only transactions on short-lived branches read it.
 Result<ViewCache::Ancestor> ImageViews::ancestor(const table::Image& image,
                                                  const ViewCache::Key& key,
                                                  const base::Hash128& wanted,
                                                  const BuildView& build) {
   ViewCache::Ancestor found = views_.cache_.find(key, wanted, image.lineage());
   const std::size_t fork = ViewCache::own_step(image.lineage()) + 1;
-  if (found.is_own || is_fork_ || fork == image.lineage().size()) return found;
+  if (found.is_own || fork == image.lineage().size() || forks_up_ == kForksUpMax) return found;
   const Position forked_at = image.lineage()[fork].up_to;
   const table::SchemaVersion* const schema = image.schema_version();
   if ((found.view != nullptr && found.shared == forked_at) ||
@@ -88,7 +91,7 @@ Result<ViewCache::Ancestor> ImageViews::ancestor(const table::Image& image,
   const auto parents = origin(parent, key);
   if (!parents || *parents != wanted || !table::is_cacheable(parent)) return found;
   ImageViews at_fork(views_);
-  at_fork.is_fork_ = true;
+  at_fork.forks_up_ = forks_up_ + 1;
   BRAID_TRY(build(at_fork, parent));
   return views_.cache_.find(key, wanted, image.lineage());
 }

@@ -146,8 +146,8 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   bool is_quick_to_open(const LookUps& look_ups, const table::Image& image);
 
   Views& views_;
-  /// Whether ancestor() made these views, which then does not recurse.
-  bool is_fork_ = false;
+  /// The number of forks between these views and those that a statement asked for.
+  int forks_up_ = 0;
   bool defers_visibility_reads_ = false;
   env::Mutex mutex_;
   /// The most recently used first.

@@ -90,9 +90,10 @@ Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
 Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
                          const std::function<Result<bool>(Ancestor&)>& visit);
 
-/// The same for the commits of spans, which AncestryIndex::own_commits() gives.
-Status visit_commits(const Store& store, std::span<const CommitSpan> spans,
-                     const std::function<Result<bool>(Ancestor&)>& visit);
+/// Returns the first parent of the commit at a position, or nullopt to end the walk.
+using SpanStep = std::function<Result<std::optional<Position>>(Position)>;
+/// Steps through the commits of spans, which AncestryIndex::own_commits() gives, newest first.
+Status walk_spans(std::span<const CommitSpan> spans, const SpanStep& step);
 
 /// `bad_request` for a text that is too long to be a revision.
 Status check_revision_size(std::string_view text);

@@ -6,6 +6,7 @@
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/replay.h"
 #include "txn/history/ancestry_index.h"
+#include "txn/history/outlines.h"
 
 namespace braid::history {
 namespace {
@@ -15,19 +16,19 @@ constexpr std::uint64_t kIdEntryBytes = 80;
 
 Position position_of(const Revision& commit) { return commit ? commit->position : Position{}; }
 
-/// Calls `visit(record, is on the path of to)`, newest first, while it returns true. Returns the
+/// Calls `visit(outline, is on the path of to)`, newest first, while it returns true. Returns the
 /// common first-parent ancestor, unless it was stopped.
 template <class Visit>
-Result<Revision> walk_to_common_ancestor(const Store& store, Revision from, Revision to,
-                                         const Visit& visit) {
+Result<Position> walk_to_common_ancestor(const Outlines& outlines, const CommitView& earlier,
+                                         const CommitView& later, const Visit& visit) {
+  Position from = position_of(earlier.branch.head);
+  Position to = position_of(later.branch.head);
   for (bool continues = true; continues && from != to;) {
-    BRAID_TRY(store.step_commit());
-    const bool is_forward = position_of(from) < position_of(to);
-    Revision& newer = is_forward ? to : from;
-    BRAID_ASSIGN(const log::Record record, log::read_one(store.log, newer->position));
-    BRAID_ASSIGN(continues, visit(record, is_forward));
-    BRAID_ASSIGN(const CommitLinks links, links_of(record));
-    newer = links.first_parent();
+    const bool is_forward = from < to;
+    Position& newer = is_forward ? to : from;
+    BRAID_ASSIGN(const OutlinePointer commit, outlines.at(newer));
+    BRAID_ASSIGN(continues, visit(*commit, is_forward));
+    newer = commit->parent;
   }
   return from;
 }
@@ -81,12 +82,14 @@ Result<std::optional<OwnCommits>> own_commits_of(const Store& store, const manif
   return std::optional(std::move(own));
 }
 
-/// Calls `visit(record)` while it returns true.
+/// Calls `visit(outline)` while it returns true.
 template <class Visit>
-Status walk_own_commits(const Store& store, const OwnCommits& own, const Visit& visit) {
-  return visit_commits(store, own.spans, [&](const Ancestor& commit) -> Result<bool> {
-    if (own.clean_merges.contains(commit.record.position)) return true;
-    return visit(commit.record);
+Status walk_own_commits(const Outlines& outlines, const OwnCommits& own, const Visit& visit) {
+  return walk_spans(own.spans, [&](Position position) -> Result<std::optional<Position>> {
+    BRAID_ASSIGN(const OutlinePointer commit, outlines.at(position));
+    BRAID_ASSIGN(const bool continues,
+                 own.clean_merges.contains(position) ? Result<bool>(true) : visit(*commit));
+    return continues ? std::optional(commit->parent) : std::nullopt;
   });
 }
 
@@ -238,11 +241,12 @@ Result<WrittenRows> WrittenRows::for_merge(const Store& store, const manifest::R
   if (!own || !to.uncommitted.empty()) return between(store, root, from, to, id_bytes_max);
   WrittenRows rows(store, from, to);
   rows.common_ = &from.image.schema();
-  BRAID_TRY(walk_own_commits(store, *own, [&](const log::Record& record) -> Result<bool> {
-    BRAID_TRY(rows.add_commit(root, record, true));
+  const auto add = [&](const CommitOutline& commit) -> Result<bool> {
+    BRAID_TRY(rows.add_commit(root, commit, true));
     rows.limit_ids(id_bytes_max);
     return true;
-  }));
+  };
+  BRAID_TRY(walk_own_commits({store, root}, *own, add));
   const auto is_known = [&](const auto& entry) {
     return table::type_of(to.image.schema(), entry.first) != nullptr;
   };
@@ -283,15 +287,14 @@ Result<WrittenRows> WrittenRows::for_preview(const Store& store, const manifest:
 
 Status WrittenRows::add_commits(const manifest::Root& root, std::uint64_t id_bytes_max,
                                 bool may_scan) {
-  const auto add = [&](const log::Record& record, bool is_forward) -> Result<bool> {
-    BRAID_TRY(add_commit(root, record, is_forward));
+  const auto add = [&](const CommitOutline& commit, bool is_forward) -> Result<bool> {
+    BRAID_TRY(add_commit(root, commit, is_forward));
     if (may_scan) BRAID_TRY(forget_large_parts());
     limit_ids(id_bytes_max);
     return true;
   };
-  BRAID_ASSIGN(const Revision common,
-               walk_to_common_ancestor(*store_, from_->branch.head, to_->branch.head, add));
-  if (common) common_ = &from_->version().as_of(common->position).catalog->schema();
+  BRAID_ASSIGN(const Position common, walk_to_common_ancestor({*store_, root}, *from_, *to_, add));
+  if (common != Position{}) common_ = &from_->version().as_of(common).catalog->schema();
   for (const table::ChangeSet& changes : to_->uncommitted) {
     hash_change_.reset();
     common_ = &from_->image.schema();
@@ -343,19 +346,17 @@ Result<bool> WrittenRows::exceed(const Store& store, const manifest::Root& root,
   std::uint64_t rows = 0;
   std::uint64_t file_bytes = 0;
   const auto is_within = [&] { return rows <= rows_max && file_bytes <= file_bytes_max; };
-  const auto add = [&](const log::Record& record, bool = true) -> Result<bool> {
-    BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store.graph));
-    if (!commit.meta) return commit::does_not_follow(record.position, "parent");
-    for (const manifest::TableCounts& counts : commit.meta->tables)
+  const auto add = [&](const CommitOutline& commit, bool = true) -> Result<bool> {
+    for (const manifest::TableCounts& counts : commit.counts)
       rows += counts.inserted + counts.updated + counts.removed;
-    for (const table::Pin& pin : commit.pins) file_bytes += pin.size_bytes;
+    file_bytes += commit.file_bytes;
     return is_within();
   };
   BRAID_ASSIGN(const auto own, own_commits_of(store, root, from, to));
   if (own) {
-    BRAID_TRY(walk_own_commits(store, *own, add));
+    BRAID_TRY(walk_own_commits({store, root}, *own, add));
   } else {
-    BRAID_TRY(walk_to_common_ancestor(store, from.branch.head, to.branch.head, add));
+    BRAID_TRY(walk_to_common_ancestor({store, root}, from, to, add));
   }
   return !is_within();
 }
@@ -370,8 +371,24 @@ const WrittenRows::Written* WrittenRows::written(TableId table) const {
   return found == written_.end() || unknown_.contains(table) ? nullptr : &found->second;
 }
 
-Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& record,
+Status WrittenRows::add_commit(const manifest::Root& root, const CommitOutline& commit,
                                bool is_forward) {
+  for (const manifest::TableCounts& counts : commit.counts) {
+    Extent& sum = extents_[counts.table];
+    sum.rows += counts.inserted + counts.updated + counts.removed;
+    sum.removed += is_forward ? counts.removed : counts.inserted;
+  }
+  if (!commit.rows) return add_record(root, commit.position, is_forward);
+  for (const auto& [table, id] : commit.rows->ids) {
+    if (!unknown_.contains(table)) BRAID_TRY(add_id(table, id));
+  }
+  add_hash_change(commit.rows->hash_parts, is_forward);
+  return Unit{};
+}
+
+Status WrittenRows::add_record(const manifest::Root& root, Position position, bool is_forward) {
+  BRAID_TRY(store_->step_commit());
+  BRAID_ASSIGN(const log::Record record, log::read_one(store_->log, position));
   BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store_->graph));
   if (!commit.meta) return commit::does_not_follow(record.position, "parent");
   const bool is_reduced = commit::is_reduced(record, state::SectionTag::changes);
@@ -379,9 +396,6 @@ Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& re
   // A schema change may alter the hash of a table without writing its rows.
   bool is_needed = commit.meta->catalog == record.position;
   for (const manifest::TableCounts& counts : commit.meta->tables) {
-    Extent& sum = extents_[counts.table];
-    sum.rows += counts.inserted + counts.updated + counts.removed;
-    sum.removed += is_forward ? counts.removed : counts.inserted;
     if (is_reduced) unknown_.insert(counts.table);
     is_needed = is_needed || !unknown_.contains(counts.table);
   }
@@ -396,15 +410,19 @@ Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& re
     for (const table::RowChange& change : table.rows) BRAID_TRY(add_id(table.table, change.row.id));
   }
   add_files(root, commit, is_forward && changes_only_rows(record));
-  if (!hash_change_) return Unit{};
-  for (const table::HashPart& part : changes.hash_parts) {
+  add_hash_change(changes.hash_parts, is_forward);
+  return Unit{};
+}
+
+void WrittenRows::add_hash_change(std::span<const table::HashPart> parts, bool is_forward) {
+  if (!hash_change_) return;
+  for (const table::HashPart& part : parts) {
     if (is_forward) {
       hash_change_->add({part.table, part.property}, part.delta);
     } else {
       hash_change_->remove({part.table, part.property}, part.delta);
     }
   }
-  return Unit{};
 }
 
 Status WrittenRows::add_id(TableId table, std::string_view id) {

@@ -20,6 +20,8 @@
 
 namespace braid::history {
 
+struct CommitOutline;
+
 /// Row ids that count against the budget of a Store.
 class ChargedIds {
  public:
@@ -163,7 +165,10 @@ class WrittenRows {
   Result<bool> is_large_part(TableId table, std::uint64_t ids) const;
   Status forget_large_parts();
   /// `is_forward`: the commit is on the path of `to`.
-  Status add_commit(const manifest::Root& root, const log::Record& record, bool is_forward);
+  Status add_commit(const manifest::Root& root, const CommitOutline& commit, bool is_forward);
+  /// Adds a commit whose outline does not list its rows.
+  Status add_record(const manifest::Root& root, Position position, bool is_forward);
+  void add_hash_change(std::span<const table::HashPart> parts, bool is_forward);
   /// Adds the rows that a commit has marked without writing them.
   Status add_marked(const log::Record& record, const std::vector<table::Mark>& marks);
   Status add_id(TableId table, std::string_view id);

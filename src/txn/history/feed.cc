@@ -11,6 +11,7 @@
 #include "storage/table/schemaless_row.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/history/history.h"
+#include "txn/history/row_writers.h"
 #include "txn/history/shown_rows.h"
 #include "txn/history/visible_history.h"
 
@@ -134,11 +135,12 @@ Result<RowHistory> history_in_table(const Store& store, const manifest::Root& ro
   const auto is_full = [&] {
     return options.limit != 0 && history.entries.size() == options.limit;
   };
-  while (at && !is_full()) {
+  RowWriters writers(store, root, table, row.id);
+  for (Position next = at ? at->position : Position{}; next != Position{} && !is_full();) {
     BRAID_TRY(store.step_commit());
-    BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
+    BRAID_ASSIGN(const ReadCommit read, read_commit(store, next));
     BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
-    at = links.first_parent();
+    BRAID_ASSIGN(next, writers.before(links, next));
     const schema::TypeRef type{table::type_of(root.catalogs->schema_at(links.meta.catalog), table),
                                row.is_edge};
     if (!type) break;

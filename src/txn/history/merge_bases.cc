@@ -144,22 +144,17 @@ Result<Bases> merge_bases(const Store& store, std::span<const manifest::CommitRe
   return walked_bases(store, merged, other);
 }
 
-Status visit_commits(const Store& store, std::span<const CommitSpan> spans,
-                     const std::function<Result<bool>(Ancestor&)>& visit) {
+Status walk_spans(std::span<const CommitSpan> spans, const SpanStep& step) {
   std::map<Position, const CommitSpan*> next;
   for (const CommitSpan& span : spans) next[span.up_to] = &span;
   while (!next.empty()) {
-    BRAID_TRY(store.step_commit());
-    const auto [position, span] = *next.rbegin();
-    next.erase(position);
-    BRAID_ASSIGN(log::Record record, log::read_one(store.log, position));
-    BRAID_ASSIGN(CommitLinks links, links_of(record));
-    const Revision parent = links.first_parent();
-    if (parent && parent->position > span->after && parent->position.value > span->branch.value)
-      next[parent->position] = span;  // C11
-    Ancestor commit{std::move(record), std::move(links), AncestorWalk::kFirstSide};
-    BRAID_ASSIGN(const bool continues, visit(commit));
-    if (!continues) break;
+    auto newest = next.extract(std::prev(next.end()));
+    const CommitSpan& span = *newest.mapped();
+    BRAID_ASSIGN(const std::optional<Position> parent, step(newest.key()));
+    if (!parent) break;
+    newest.key() = *parent;
+    if (*parent > span.after && parent->value > span.branch.value)  // C11
+      next.insert(std::move(newest));
   }
   return Unit{};
 }
@@ -167,7 +162,16 @@ Status visit_commits(const Store& store, std::span<const CommitSpan> spans,
 Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
                          const std::function<Result<bool>(Ancestor&)>& visit) {
   BRAID_ASSIGN(const auto spans, indexed_own_commits(store, head, other));
-  if (spans) return visit_commits(store, *spans, visit);
+  const auto read = [&](Position position) -> Result<std::optional<Position>> {
+    BRAID_TRY(store.step_commit());
+    BRAID_ASSIGN(log::Record record, log::read_one(store.log, position));
+    BRAID_ASSIGN(CommitLinks links, links_of(record));
+    const Position parent = links.first_parent().value_or(manifest::CommitRef()).position;
+    Ancestor commit{std::move(record), std::move(links), AncestorWalk::kFirstSide};
+    BRAID_ASSIGN(const bool continues, visit(commit));
+    return continues ? std::optional(parent) : std::nullopt;
+  };
+  if (spans) return walk_spans(*spans, read);
   AncestorWalk walk(store);
   walk.start_at(head);
   walk.exclude(other);

@@ -25,6 +25,7 @@ struct RowPolicy;
 
 namespace braid::history {
 
+class OutlineCache;
 struct Store;
 /// Compiles Store::rows for one schema. The engine supplies it.
 using RowFilterSource = std::function<std::shared_ptr<const table::RowFilter>(
@@ -49,6 +50,8 @@ struct Store {
   manifest::RootHolder& roots;
   commit::DomainSet domains;
   RowFilterSource row_filter = {};
+  /// If null, each use of a commit's outline reads its record.
+  OutlineCache* outlines = nullptr;
   /// If set, every image and history that is read through this Store omits the hidden rows.
   std::shared_ptr<const RowPolicy> rows = {};
   /// If set, it limits all that is done through this Store.

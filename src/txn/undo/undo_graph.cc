@@ -5,12 +5,8 @@
 #include <memory>
 #include <utility>
 
-#include "base/util/coding.h"
-#include "base/util/hash.h"
 #include "storage/table/row_hash.h"
-#include "storage/table/row_marker.h"
 #include "txn/commit/committed_rows.h"
-#include "txn/commit/marks_record.h"
 #include "txn/write/working_memory.h"
 
 namespace braid::merge::undo {
@@ -31,28 +27,6 @@ history::Store with_memory_limit(history::Store store) {
   const auto limited = std::make_shared<Limited>(store.budget, write::working_bytes(store) / 2);
   store.budget = {limited, &limited->budget};
   return store;
-}
-
-Status read_marks(const log::Record& record, Commit& commit) {
-  BRAID_ASSIGN(const std::vector<table::Mark> marks, commit::marks_of(record));
-  for (const table::Mark& mark : marks) {
-    if (mark.kind == table::MarkKind::kMerged)
-      commit.is_clean = history::MergeFacts::of(mark).is_clean;
-    if (mark.kind == table::MarkKind::kOverruled) commit.overruled.push_back(mark);
-    if (commit.is_merge()) continue;
-    if (mark.kind == table::MarkKind::kFootprint && !mark.origin) {
-      BRAID_ASSIGN(commit.footprint, table::decode_footprint(mark.detail));
-    }
-    if (mark.kind == table::MarkKind::kReplayed) {
-      for (const table::Replay& replay : table::replays_in(mark.detail)) {
-        if (replay.is_revert && replay.commit) commit.inverts.insert(replay.commit.position);
-      }
-    }
-    if (mark.kind != table::MarkKind::kOmitted) continue;
-    BRAID_ASSIGN(commit.omits.emplace_back(), history::span_of_omission(mark));
-  }
-  if (commit.is_undo()) commit.inverts.clear();
-  return Unit{};
 }
 
 /// The commits that a walk has still to visit, with the sides that lead to each.
@@ -93,55 +67,21 @@ class Frontier {
 
 }  // namespace
 
-std::uint64_t hash_of_purpose(std::string_view purpose) { return base::xxh3_128(purpose).low; }
-
-table::RowUse Commit::use_of(TableId table, std::uint64_t row) const {
-  table::RowUse use;
-  for (const table::UsedRows& group : footprint.rows) {
-    if (group.table != table) continue;
-    if (std::ranges::binary_search(group.rows, row)) return group.use;
-    if (!group.rows.empty()) continue;
-    use = group.use;
-    use.flags &= static_cast<std::uint16_t>(~unsigned{table::RowUse::kAsserted});
-  }
-  return use;
-}
-
 CommitGraph::CommitGraph(const history::Store& store, const manifest::Root& root)
     : store_(with_memory_limit(store)),
       root_(root),
       index_(store_, root),
+      outlines_(store_, root),
       salt_(table::content_hash_salt(store.graph)),
       memory_(store_) {}
 
 Result<const Commit*> CommitGraph::at(Position position) {
-  if (const auto known = commits_.find(position); known != commits_.end()) return &known->second;
-  BRAID_TRY(store_.step_commit());
-  BRAID_ASSIGN(const log::Record record, log::read_one(store_.log, position));
-  BRAID_ASSIGN(const history::CommitLinks links, history::links_of(record));
-  const manifest::CommitMeta& meta = links.meta;
-  Commit commit{meta.id, position, meta.branch, meta.catalog,
-                meta.parents.empty() ? Position{} : meta.parents.front().position};
-  if (links.parents.size() > (meta.parents.empty() ? 0 : 1))
-    commit.source = links.parents.back().position;
-  for (const manifest::TableCounts& counts : meta.tables) {
-    commit.tables.push_back(counts.table);
-    commit.has_removals = commit.has_removals || counts.removed > 0;
+  history::OutlinePointer& commit = commits_[position];
+  if (commit == nullptr) {
+    BRAID_ASSIGN(commit, outlines_.at(position));
+    BRAID_TRY(memory_.grow(commit->bytes));
   }
-  if (meta.catalog == position) commit.tables.push_back(kDeclarations);
-  BRAID_ASSIGN(const commit::MutationBatch batch, commit::batch_of(record, store_.graph));
-  commit.principal = batch.context.principal;
-  commit.purpose = hash_of_purpose(batch.context.purpose.value_or(""));
-  commit.finder = table::finder_of(commit.principal, batch.context.purpose.value_or(""));
-  BRAID_TRY(read_marks(record, commit));
-  for (const table::UsedRows& group : commit.footprint.rows)
-    BRAID_TRY(memory_.grow((2 * sizeof(group)) + (group.rows.size() * sizeof(std::uint64_t))));
-  for (const table::PatternReads& pattern : commit.footprint.patterns)
-    BRAID_TRY(memory_.grow((4 * sizeof(pattern)) + (pattern.keys.size() * sizeof(std::uint64_t))));
-  BRAID_ASSIGN(commit.joined, commit::joined_rows_of(record));
-  BRAID_TRY(memory_.grow(2 * sizeof(Commit) + commit.omits.size() * sizeof(history::CommitSpan) +
-                         commit.joined.size() * 2 * sizeof(commit::JoinedRow)));
-  return &commits_.emplace(position, std::move(commit)).first->second;
+  return commit.get();
 }
 
 Result<Divergence> CommitGraph::diverge(const Commits& first, Position second, Position floor) {
@@ -192,6 +132,16 @@ Result<bool> CommitGraph::add_written(const Commit& commit, std::size_t tag,
     return table != kDeclarations && ids.contains(table);
   };
   if (std::ranges::none_of(commit.tables, is_wanted)) return true;
+  if (commit.rows) {
+    std::map<TableId, std::shared_ptr<history::ChargedIds>> written;
+    for (const auto& [table, id] : commit.rows->ids) {
+      if (!is_wanted(table)) continue;
+      if (written[table] == nullptr) written[table] = std::make_shared<history::ChargedIds>(store_);
+      BRAID_TRY(written[table]->insert(id));
+    }
+    for (auto& [table, set] : written) ids.at(table).add(tag, std::move(set));
+    return true;
+  }
   BRAID_TRY(store_.step_commit());
   BRAID_ASSIGN(const log::Record record, log::read_one(store_.log, commit.position));
   if (commit::is_reduced(record, state::SectionTag::changes)) return false;

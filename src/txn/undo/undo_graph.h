@@ -8,9 +8,11 @@
 #include <map>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "txn/history/diff_candidates.h"
+#include "txn/history/outlines.h"
 #include "txn/history/reach.h"
 
 namespace braid::merge::undo {
@@ -27,39 +29,7 @@ struct RowKey {
 /// Position 0 stands for the empty graph before the first commit.
 using Commits = std::vector<Position>;
 
-struct Commit {
-  CommitId id;
-  Position position;
-  BranchIncarnation branch;
-  Position catalog;
-  Position parent;
-  /// Of a merge; otherwise 0.
-  Position source = {};
-  /// Those that it wrote.
-  std::vector<TableId> tables = {};
-  std::string principal = {};
-  /// Not empty for an undo.
-  std::vector<history::CommitSpan> omits = {};
-  /// The commits whose change of a number it has inverted without omitting them.
-  std::set<Position> inverts = {};
-  /// A merge that is known to have had no conflict.
-  bool is_clean = false;
-  std::vector<commit::JoinedRow> joined = {};
-  /// A hash of its purpose, and CommitFootprint::finder.
-  std::uint64_t purpose = 0;
-  std::uint32_t finder = 0;
-  /// Its own. It is empty if the commit has recorded nothing, or has expired.
-  table::CommitFootprint footprint = {};
-  /// Of a merge, its kOverruled marks.
-  std::vector<table::Mark> overruled = {};
-
-  bool has_removals = false;
-
-  bool is_merge() const { return source != Position{}; }
-  bool is_undo() const { return !omits.empty(); }
-  /// What it did with the row that has this table::row_mark_hash(), or may have done.
-  table::RowUse use_of(TableId table, std::uint64_t row) const;
-};
+using Commit = history::CommitOutline;
 
 /// How two sides of a merge relate. Each list has the newest commit first.
 struct Divergence {
@@ -97,12 +67,10 @@ class CommitGraph {
   history::Store store_;
   const manifest::Root& root_;
   history::AncestryIndex index_;
+  history::Outlines outlines_;
   std::uint64_t salt_;
-  std::map<Position, Commit> commits_;
+  std::unordered_map<Position, history::OutlinePointer> commits_;
   history::Charge memory_;
 };
-
-/// Commit::purpose.
-std::uint64_t hash_of_purpose(std::string_view purpose);
 
 }  // namespace braid::merge::undo

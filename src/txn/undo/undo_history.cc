@@ -372,13 +372,21 @@ Status History::find_retracted() {
 }
 
 Result<std::vector<Track*>> History::find_written(const Commit& commit) {
+  for (const TableId table : tables_) BRAID_TRY(versions_.check_ids(commit.catalog, table));
+  std::vector<Track*> found;
+  if (commit.rows && commit.catalog != commit.position) {
+    for (const auto& [table, id] : commit.rows->ids) {
+      const auto tracked = by_stored_id_.find({table, id});
+      if (tracked != by_stored_id_.end()) found.push_back(tracked->second);
+    }
+    BRAID_TRY(memory_.grow((4 * sizeof(found)) + (found.size() * sizeof(void*))));
+    return found;
+  }
   IdsByTable written;
   for (const TableId table : tables_) {
-    BRAID_TRY(versions_.check_ids(commit.catalog, table));
     if (std::ranges::count(commit.tables, table) > 0) written[table];
   }
   BRAID_ASSIGN(const bool is_known, versions_.graph().add_written(commit, 0, written));
-  std::vector<Track*> found;
   for (auto& [table, ids] : written) {
     auto at = by_stored_id_.lower_bound({table, {}});
     while (at != by_stored_id_.end() && at->first.table == table) {
@@ -394,7 +402,7 @@ Result<std::vector<Track*>> History::find_written(const Commit& commit) {
       found.push_back(at++->second);
     }
   }
-  BRAID_TRY(memory_.grow(sizeof(Commit) + found.size() * sizeof(void*)));
+  BRAID_TRY(memory_.grow((4 * sizeof(found)) + found.size() * sizeof(void*)));
   return found;
 }
 

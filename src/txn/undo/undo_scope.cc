@@ -75,7 +75,7 @@ Result<Commits> Scope::select(const Request& request) {
     return is_ancestor ? std::move(sides.brought) : Commits();
   }
   if (kind_ == Undo::Kind::kPurpose)
-    return select_by_purpose(sides.brought, hash_of_purpose(request.selector));
+    return select_by_purpose(sides.brought, history::hash_of_purpose(request.selector));
   Commits selected;
   for (const Position position : sides.brought) {
     BRAID_ASSIGN(const Commit* const commit, graph_->at(position));

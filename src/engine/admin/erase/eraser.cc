@@ -17,6 +17,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/pending_erasure.h"
 #include "engine/core/projected_graphs.h"
+#include "engine/data/review/assessments.h"
 #include "engine/statements/rdf/index_cache.h"
 #include "storage/directory/graph_directory.h"
 #include "storage/directory/lock_wait.h"
@@ -25,6 +26,7 @@
 #include "storage/search/segment_cache.h"
 #include "txn/commit/hold.h"
 #include "txn/commit/returned_rows.h"
+#include "txn/history/outlines.h"
 #include "txn/load/erased_keys.h"
 #include "txn/maintenance/truncation.h"
 #include "txn/merge/revision_commit.h"
@@ -377,6 +379,8 @@ Status Eraser::delete_old_files() {
                     [](bool is_reading) { return is_reading; });
   const bool is_held = has_old_snapshot();
   core_.changes_->clear();
+  core_.outlines_->clear();
+  core_.slot<Assessments>().clear();
   core_.segments().clear();
   core_.slot<RdfIndexCache>().clear();
   maintenance::RetentionPlan keeps_all;

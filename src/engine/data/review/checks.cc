@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/data/review/checks.h"
 
+#include <atomic>
 #include <memory>
 #include <string>
 #include <utility>
@@ -101,9 +102,20 @@ runtime::Request request_for_check(GraphCore& core, const CallerPointer& caller)
   return request;
 }
 
+/// A procedure may read anything.
+bool calls_any_procedure(const algebra::Statement& statement) {
+  bool is_found = false;
+  const auto test = [&](const algebra::Operator& op) {
+    is_found = is_found || algebra::as<algebra::ProcedureCall>(op) != nullptr;
+  };
+  algebra::visit_all(statement.relation, {.on_operator = test});
+  return is_found;
+}
+
+/// Sets `varies` if the result may depend on more than the merged rows.
 Status run_on_preview(const SnapshotCore& target, const MergePreview& preview,
                       const review::Check& check, const Parameters& commits,
-                      review::CheckResult& result) {
+                      review::CheckResult& result, std::atomic<bool>& varies) {
   GraphCore& core = *target.core();
   BRAID_ASSIGN(BoundCheck bound, bind_check(core, check, preview.catalog(), commits));
   const algebra::Statement& statement = bound.query->statement();
@@ -114,7 +126,13 @@ Status run_on_preview(const SnapshotCore& target, const MergePreview& preview,
   runtime::Request request = request_for_check(core, target.caller());
   request.parameters = std::move(bound.parameters);
   embed_search_text(core, request);
+  request.has_read_clock = &varies;
+  if (bound.query->is_volatile() || calls_any_procedure(statement)) varies = true;
   runtime::Source source = preview.source();
+  source.read_domain = [&varies, read = std::move(source.read_domain)](const DomainRequest& asked) {
+    varies = true;
+    return read(asked);
+  };
   // Not CompiledQuery::plan(), which keeps the plan for other readers.
   BRAID_ASSIGN(const algebra::Statement plan,
                runtime::make_plan(statement, source, request.options,
@@ -135,12 +153,12 @@ Status run_on_preview(const SnapshotCore& target, const MergePreview& preview,
 
 Status warn_of_unused_names(const SnapshotCore& target, const MergePreview& preview,
                             const review::Check& check, const Parameters& commits,
-                            review::CheckResult& result) {
+                            review::CheckResult& result, std::atomic<bool>& varies) {
   BRAID_ASSIGN(const BoundCheck bound,
                bind_check(*target.core(), check, preview.catalog(), commits));
   for (const NameProbe& name : name_probes(bound.query->statement())) {
     review::CheckResult probe{check.name};
-    BRAID_TRY(run_on_preview(target, preview, {check.name, name.query()}, commits, probe));
+    BRAID_TRY(run_on_preview(target, preview, {check.name, name.query()}, commits, probe, varies));
     if (probe.found.rows.empty()) result.found.warnings.push_back(name.warning());
   }
   return Unit{};
@@ -168,36 +186,40 @@ Status validate_checks(const Snapshot& snapshot, std::span<const review::Check> 
   return Unit{};
 }
 
-Result<std::vector<review::CheckResult>> run_checks(GraphCore& core, const CallerPointer& caller,
-                                                    const history::CommitView& target,
-                                                    merge::PlannedCommit& planned,
-                                                    std::span<const review::Check> checks,
-                                                    bool warns) {
-  std::vector<review::CheckResult> results;
-  if (checks.empty()) return results;
+Result<CheckRun> run_checks(GraphCore& core, const CallerPointer& caller,
+                            const history::CommitView& target, merge::PlannedCommit& planned,
+                            std::span<const review::Check> checks, bool warns) {
+  CheckRun run;
+  std::vector<review::CheckResult>& results = run.results;
+  if (checks.empty()) return run;
   if (caller != nullptr && caller->rows != nullptr) {
     const Error not_run =
         Error(ErrorCode::denied, "not run, because a check reads the rows that row rules hide")
             .with("reason", "row_rules");
     for (const review::Check& check : checks)
       results.push_back({.name = check.name, .error = not_run});
-    return results;
+    return run;
   }
   const history::Store store = history::with_budget(core.store(), caller.get());
   const SnapshotCore head(core.shared_from_this(), target.root, target.branch,
                           SnapshotCore::Age::kLatest, caller);
   BRAID_ASSIGN(const auto preview, MergePreview::open(store, head, planned));
   const Parameters commits = commits_of_merge(planned);
+  std::atomic<bool> varies = false;
   for (const review::Check& check : checks) {
     review::CheckResult result{check.name};
-    if (const Status ran = run_on_preview(head, *preview, check, commits, result); !ran) {
+    if (const Status ran = run_on_preview(head, *preview, check, commits, result, varies); !ran) {
+      varies = true;
       core.views().note_failure(ran.error());
       result.error = ran.error();
     }
     if (warns && result.passed() && preview->catalog()->schema().is_schemaless()) {
-      if (const Status ran = warn_of_unused_names(head, *preview, check, commits, result); !ran)
+      const Status ran = warn_of_unused_names(head, *preview, check, commits, result, varies);
+      if (!ran) {
+        varies = true;
         result.found.warnings.push_back(base::note(
             "unverified_names", "its names were not verified: " + ran.error().message()));
+      }
     }
     BRAID_TRY(store.poll());
     for (const std::vector<Value>& row : result.found.rows) {
@@ -205,7 +227,8 @@ Result<std::vector<review::CheckResult>> run_checks(GraphCore& core, const Calle
     }
     results.push_back(std::move(result));
   }
-  return results;
+  run.is_repeatable = !varies;
+  return run;
 }
 
 }  // namespace braid::engine

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// review::check() and review::merge(), which assess a request in the same way.
+// review::check(), review::assess() and review::merge(), which assess a request in the same way.
 #include <algorithm>
 #include <string>
+#include <type_traits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,10 +12,12 @@
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
 #include "engine/data/review/approvers.h"
+#include "engine/data/review/assessments.h"
 #include "engine/data/review/checks.h"
 #include "storage/schema/evolution.h"
 #include "txn/commit/conditions.h"
 #include "txn/domain/review/review_domain.h"
+#include "txn/history/diff.h"
 #include "txn/merge/bulk_writer.h"
 #include "txn/revise/join.h"
 #include "txn/revise/merge_operation.h"
@@ -73,10 +76,11 @@ Blocker failed_check(const CheckResult& result) {
           "correct them on the source branch; \"<@request check>\" lists them"_refs};
 }
 
-/// Adds the checks of the plan, and the blockers that follow from both.
-Status assess_plan(const engine::Permit& permit, engine::GraphCore& core,
-                   const history::CommitView& target, const engine::PresentRequest& present,
-                   merge::MergePlan& plan, bool warns, Readiness& out) {
+/// Adds the checks of the plan, and the blockers that follow from both. Returns
+/// CheckRun::is_repeatable.
+Result<bool> assess_plan(const engine::Permit& permit, engine::GraphCore& core,
+                         const history::CommitView& target, const engine::PresentRequest& present,
+                         merge::MergePlan& plan, bool warns, Readiness& out) {
   BRAID_ASSIGN(const bool is_renamed, changes_renamed_type(present, target, plan));
   if (is_renamed) {
     out.blockers.push_back(
@@ -93,13 +97,16 @@ Status assess_plan(const engine::Permit& permit, engine::GraphCore& core,
     out.blockers.push_back({"no_changes", "the target already has every commit of the source",
                             "commit to the source, or close the request"});
   } else if (present.protection && !present.protection->checks.empty()) {
-    BRAID_ASSIGN(out.checks, engine::run_checks(core, permit.caller(), target, *plan.commit,
-                                                present.protection->checks, warns));
+    BRAID_ASSIGN(engine::CheckRun run,
+                 engine::run_checks(core, permit.caller(), target, *plan.commit,
+                                    present.protection->checks, warns));
+    out.checks = std::move(run.results);
     for (const CheckResult& result : out.checks) {
       if (!result.passed()) out.blockers.push_back(failed_check(result));
     }
+    return run.is_repeatable;
   }
-  return Unit{};
+  return true;
 }
 
 void add_blocker(const char* reason, const Error& error, const char* remedy, Readiness& out) {
@@ -108,18 +115,18 @@ void add_blocker(const char* reason, const Error& error, const char* remedy, Rea
       {reason, error.message(), own != nullptr ? base::marked_text(error, *own) : remedy});
 }
 
-/// What the commit itself would refuse. `planned` may be null.
-Status assess_commit(const engine::Permit& permit, const history::CommitView& target,
-                     const Request& request, const merge::PlannedCommit* planned,
+/// What the commit itself would refuse. `merged` is PlanVerdict::catalog.
+Status assess_commit(const engine::Permit& permit, const manifest::Root& root,
+                     const domain::StoredRequest& request, const schema::Catalog* merged,
                      const std::optional<Fence>& fence, Readiness& out) {
+  const manifest::Branch& target = *root.branch(request.target_branch);
   manifest::StoredFence given;
   if (fence) given = {fence->epoch, std::to_string(fence->token)};
-  if (given < target.branch.fence) {
-    out.blockers.push_back({"fence",
-                            "the target has the fence " + commit::fence_text(target.branch.fence),
+  if (given < target.fence) {
+    out.blockers.push_back({"fence", "the target has the fence " + commit::fence_text(target.fence),
                             "pass that fence to the check and the merge if you own the target"});
   }
-  const bool changes_schema = planned != nullptr && planned->catalog != nullptr;
+  const bool changes_schema = merged != nullptr;
   const auto probe = [&](Action action, bool sets_fence = false) {
     return need::action(
         {.action = action,
@@ -132,15 +139,15 @@ Status assess_commit(const engine::Permit& permit, const history::CommitView& ta
   BRAID_ASSIGN(const bool may_merge, permit.allows(probe(Action::kBranchMerge)));
   for (const engine::Need& needed :
        {probe(Action::kSchemaApply).only_if(changes_schema),
-        probe(Action::kBranchMerge, true).only_if(fence && target.branch.fence.epoch == 0)}) {
+        probe(Action::kBranchMerge, true).only_if(fence && target.fence.epoch == 0)}) {
     Status allowed = may_merge ? permit.check(needed) : Unit{};
     if (allowed) continue;
     if (allowed.error().code() != ErrorCode::denied) return allowed;
     add_blocker("permission", allowed.error(), "have an actor with that permission merge it", out);
   }
   if (!changes_schema) return Unit{};
-  const Status fits = merge::check_callers_schema(permit.caller().get(), *target.version().catalog,
-                                                  *planned->catalog);
+  const Status fits = merge::check_callers_schema(
+      permit.caller().get(), *root.catalogs->at(target.catalog)->catalog, *merged);
   if (!fits) add_blocker("schema_policy", fits.error(), "change the policy first", out);
   return Unit{};
 }
@@ -167,8 +174,14 @@ struct ApprovedMerge {
     BRAID_ASSIGN(merge::MergePlan plan, merge::plan_requested_merge(store, target, request.source,
                                                                     delete_source, context));
     if (!plan.commit) return plan;
-    if (!request.checks.empty()) context.lock->release();  // they may be slow
-    BRAID_TRY(assess_plan(permit, core, target, present, plan, /*warns=*/false, found));
+    BRAID_ASSIGN(const auto versions,
+                 engine::AssessedVersions::of(store, *target.root, present, permit.caller().get()));
+    if (const auto kept = core.slot<engine::Assessments>().verdict(versions)) {
+      found.blockers = kept->found.blockers;
+    } else {
+      if (!request.checks.empty()) context.lock->release();  // they may be slow
+      BRAID_TRY(assess_plan(permit, core, target, present, plan, /*warns=*/false, found));
+    }
     if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
     std::string approvers;
     for (const Review& each : request.reviews) approvers += each.counts ? each.by.principal : "";
@@ -183,25 +196,92 @@ struct ApprovedMerge {
   }
 };
 
-}  // namespace
+/// Assesses one request at one root, and uses the kept assessment where that is still valid.
+class Assessor {
+ public:
+  /// Calls `work(assessor)` for a request that the caller may read.
+  template <class Work>
+  static auto run(const Graph& graph, std::uint64_t number, const Work& work) {
+    const Graph bulk = engine::Handles::for_bulk_work(graph);
+    const engine::Permit permit(bulk);
+    using Returned = std::invoke_result_t<Work, const Assessor&>;
+    return permit.run({need::any_branch()}, [&](engine::GraphCore& core) -> Returned {
+      BRAID_ASSIGN(auto root, core.root());
+      Assessor assessor(permit, core, std::move(root));
+      BRAID_TRY(assessor.read(number));
+      return work(assessor);
+    });
+  }
 
-Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOptions& options) {
-  const Graph bulk = engine::Handles::for_bulk_work(graph);
-  const engine::Permit permit(bulk);
-  const auto work = [&](engine::GraphCore& core) -> Result<Readiness> {
-    BRAID_ASSIGN(const auto root, core.root());
-    const history::Store store = history::proposed_by(
-        history::with_budget(core.store(), permit.caller().get()), permit.caller().get());
-    BRAID_ASSIGN(auto stored, engine::readable_request(permit, *root, number));
-    BRAID_ASSIGN(const auto present,
-                 engine::assessed_request(permit, store, *root, std::move(stored)));
-    if (const auto blocker = domain::state_blocker(present.request)) return Readiness{{*blocker}};
-    BRAID_ASSIGN(const auto target, merge::head_view(store, root, present.request.target));
-    Readiness found{blockers_before_plan(present)};
-    auto plan = merge::plan_requested_merge(store, target, present.request.source, false, {});
+  bool is_open() const { return present_.request.state == State::kOpen; }
+
+  Result<Readiness> readiness(const CheckOptions& options) const {
+    Readiness found;
+    if (const auto blocker = domain::state_blocker(present_.request)) {
+      found.blockers.push_back(*blocker);
+    } else {
+      std::shared_ptr<const engine::PlanVerdict> verdict = kept_.verdict(versions_);
+      if (verdict == nullptr || (options.warns && !verdict->warns)) {
+        BRAID_ASSIGN(verdict, plan_afresh(options.warns));
+      }
+      found = verdict->found;
+      const std::vector<Blocker> first = blockers_before_plan(present_);
+      found.blockers.insert(found.blockers.begin(), first.begin(), first.end());
+      BRAID_TRY(assess_commit(permit_, *root_, present_.request, verdict->catalog.get(),
+                              options.fence, found));
+    }
+    for (Blocker& each : found.blockers)
+      each.marked = std::exchange(each.remedy, base::plain(each.remedy));
+    return found;
+  }
+
+  /// Requires: is_open().
+  Result<std::uint64_t> size() const {
+    if (const auto known = kept_.size(versions_)) return *known;
+    const history::Store seen = history::seen_by(core_.store(), permit_.caller().get());
+    const std::optional<CommitId>& base = present_.request.base;
+    BRAID_ASSIGN(const history::Revision from,
+                 base ? history::find_by_prefix(*root_, base->to_string()) : history::Revision());
+    BRAID_ASSIGN(const Diff diff,
+                 history::diff_commits(seen, *root_, from,
+                                       root_->branch(present_.request.source_branch)->head,
+                                       {.totals_only = true}));
+    std::uint64_t rows = 0;
+    for (const TypeChange& each : diff.totals) rows += each.inserted + each.updated + each.deleted;
+    kept_.keep(versions_, rows);
+    return rows;
+  }
+
+ private:
+  Assessor(const engine::Permit& permit, engine::GraphCore& core,
+           std::shared_ptr<const manifest::Root> root)
+      : permit_(permit),
+        core_(core),
+        kept_(core.slot<engine::Assessments>()),
+        root_(std::move(root)),
+        store_(history::proposed_by(history::with_budget(core.store(), permit.caller().get()),
+                                    permit.caller().get())) {}
+
+  Status read(std::uint64_t number) {
+    BRAID_ASSIGN(auto stored, engine::readable_request(permit_, *root_, number));
+    BRAID_ASSIGN(present_, engine::assessed_request(permit_, store_, *root_, std::move(stored)));
+    if (!is_open()) return Unit{};
+    BRAID_ASSIGN(versions_,
+                 engine::AssessedVersions::of(store_, *root_, present_, permit_.caller().get()));
+    return Unit{};
+  }
+
+  Result<std::shared_ptr<const engine::PlanVerdict>> plan_afresh(bool warns) const {
+    BRAID_ASSIGN(const auto target, merge::head_view(store_, root_, present_.request.target));
+    engine::PlanVerdict made{.warns = warns};
+    Readiness& found = made.found;
+    bool is_repeatable = false;
+    auto plan = merge::plan_requested_merge(store_, target, present_.request.source, false, {});
     if (plan) {
-      BRAID_TRY(assess_plan(permit, core, target, present, *plan, options.warns, found));
+      BRAID_ASSIGN(is_repeatable,
+                   assess_plan(permit_, core_, target, present_, *plan, warns, found));
       found.plan = std::move(plan->result);
+      if (plan->commit) made.catalog = plan->commit->catalog;
     } else if (const ErrorCode code = plan.error().code(); code == ErrorCode::schema_conflict ||
                                                            code == ErrorCode::unsupported ||
                                                            code == ErrorCode::history_reclaimed) {
@@ -212,16 +292,53 @@ Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOpt
     } else {
       return plan.error();
     }
-    const auto planned = plan ? std::move(plan->commit) : std::nullopt;
-    BRAID_TRY(assess_commit(permit, target, present.request, planned ? &*planned : nullptr,
-                            options.fence, found));
-    if (options.warns) BRAID_TRY(merge::find_duplicates(store, target, found.plan));
-    return found;
+    if (warns) BRAID_TRY(merge::find_duplicates(store_, target, found.plan));
+    // An incomplete search depends on the caller's limits, so the next caller repeats it.
+    made.warns = warns && found.plan.duplicates.is_complete;
+    auto verdict = std::make_shared<const engine::PlanVerdict>(std::move(made));
+    if (is_repeatable) kept_.keep(versions_, verdict);
+    return verdict;
+  }
+
+  const engine::Permit& permit_;
+  engine::GraphCore& core_;
+  engine::Assessments& kept_;
+  std::shared_ptr<const manifest::Root> root_;
+  history::Store store_;
+  engine::PresentRequest present_;
+  /// Set for an open request.
+  engine::AssessedVersions versions_;
+};
+
+/// Keeps the value of one part of an assessment. Only damage and a cancellation are errors.
+template <class Part>
+Status set_part(Result<Part> found, std::optional<Part>& part) {
+  if (found) part = *std::move(found);
+  if (found ||
+      (found.error().kind() != ErrorKind::kCorrupt && found.error().code() != ErrorCode::cancelled))
+    return Unit{};
+  return found.error();
+}
+
+}  // namespace
+
+Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOptions& options) {
+  return Assessor::run(graph, number,
+                       [&](const Assessor& assessor) { return assessor.readiness(options); });
+}
+
+Result<Assessment> assess(const Graph& graph, const Request& request) {
+  const auto work = [](const Assessor& assessor) -> Result<Assessment> {
+    Assessment made;
+    if (!assessor.is_open()) return made;
+    BRAID_TRY(set_part(assessor.size(), made.size));
+    BRAID_TRY(set_part(assessor.readiness({.warns = false}), made.readiness));
+    return made;
   };
-  BRAID_ASSIGN(Readiness found, permit.run({need::any_branch()}, work));
-  for (Blocker& each : found.blockers)
-    each.marked = std::exchange(each.remedy, base::plain(each.remedy));
-  return found;
+  std::optional<Assessment> made;
+  if (request.state == State::kOpen)
+    BRAID_TRY(set_part(Assessor::run(graph, request.number, work), made));
+  return std::move(made).value_or(Assessment());
 }
 
 Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& commit,
@@ -251,7 +368,10 @@ Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& co
                                    own,
                                    ApprovedMerge{permit, core, number, commit, own.delete_source});
     };
-    return engine::run_merge(core, request.target, engine::MergeWork(land));
+    BRAID_ASSIGN(MergeResult result,
+                 engine::run_merge(core, request.target, engine::MergeWork(land)));
+    if (result.receipt) core.slot<engine::Assessments>().forget(number);
+    return result;
   };
   return permit.run({need::all_rows(), need::any_branch()}, work);
 }

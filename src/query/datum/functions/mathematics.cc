@@ -141,7 +141,7 @@ Result<Datum> random_uuid(const Call& call) {
   // The generator has only 64 bits of state. With the time, statements that happen to pass through
   // the same state still get different values.
   const std::uint64_t high = next_random(call);
-  const std::uint64_t low = next_random(call) + static_cast<std::uint64_t>(call.context.now.ms);
+  const std::uint64_t low = next_random(call) + static_cast<std::uint64_t>(call.context.now_ms());
   return Datum::string(fmt::format("{:08x}-{:04x}-4{:03x}-{:04x}-{:012x}", high >> 32U,
                                    high >> 16U & 0xFFFFU, high & 0xFFFU, low >> 50U | 0x8000U,
                                    low & 0xFFFF'FFFF'FFFFU));

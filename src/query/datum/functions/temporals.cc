@@ -74,13 +74,13 @@ Result<Datum> current_moment(const Call& call, Kind kind, std::int64_t now_ms) {
 }
 
 Result<Datum> construct_moment(const Call& call, Kind kind) {
-  const std::int64_t now_ms = call.context.now.ms;
-  if (call.size == 0) return current_moment(call, kind, now_ms);
+  if (call.size == 0) return current_moment(call, kind, call.context.now_ms());
   if (call.size == 2) return parse_by_pattern(call, datum::type_of(kind));
   const Datum& source = call[0];
   if (source.is(datum::type_of(kind))) return source;
   if (source.is(Type::string))
     return from_temporal(parse_moment(kind, source.text(), temporal::StatedOffset::verify));
+  const std::int64_t now_ms = call.context.now_ms();
   temporal::Fields fields;
   if (source.is(Type::map)) {
     if (has_null_entry(source)) return Datum();
@@ -93,7 +93,7 @@ Result<Datum> construct_moment(const Call& call, Kind kind) {
 }
 
 Result<Datum> truncate_moment(const Call& call, Kind kind) {
-  const std::int64_t now_ms = call.context.now.ms;
+  const std::int64_t now_ms = call.context.now_ms();
   temporal::Fields overrides;
   if (call.size == 3) {
     if (has_null_entry(call[2])) return Datum();
@@ -129,7 +129,7 @@ Result<Datum> from_epoch(const Call& call) {
 Result<Datum> from_epoch_millis(const Call& call) {
   return from_temporal(temporal::at_instant(wide_of(call[0]) * temporal::kMillisecondNs, {}));
 }
-Result<Datum> timestamp(const Call& call) { return Datum::integer(call.context.now.ms); }
+Result<Datum> timestamp(const Call& call) { return Datum::integer(call.context.now_ms()); }
 
 template <Type Out>
 std::optional<Column> construction_kernel(Columns arguments, std::size_t /*rows*/,
@@ -173,7 +173,7 @@ void add_moment_functions(Registry& registry, Kind kind) {
   const auto construct = [kind](const Call& call) { return construct_moment(call, kind); };
   const auto truncated = [kind](const Call& call) { return truncate_moment(call, kind); };
   const auto at_start = [kind](const Call& call) {
-    return current_moment(call, kind, call.context.now.ms);
+    return current_moment(call, kind, call.context.now_ms());
   };
   const auto real_time = [kind](const Call& call) {
     return current_moment(call, kind, call.budget().time_source().now_ms());

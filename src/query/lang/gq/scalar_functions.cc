@@ -149,7 +149,7 @@ FunctionPointer function_of(const ir::Expression& expression) {
   switch (op) {
     case Operator::now:
       return column_function(name, false, [](Arguments, std::size_t, datum::CallContext& context) {
-        return Column::constant(Datum::packed(Type::date_time, context.now.ms));
+        return Column::constant(Datum::packed(Type::date_time, context.now_ms()));
       });
     case Operator::contains_text: return string_function("contains", "contains");
     case Operator::lower: return string_function(name, "tolower");
