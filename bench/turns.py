@@ -13,6 +13,7 @@ import concurrent.futures
 import contextlib
 import importlib
 import multiprocessing
+import os
 import pathlib
 import shutil
 import socket
@@ -160,6 +161,7 @@ class Comparison:
         with braid.init(path) as graph:
             Embedded(graph).load(self.workload)
         served = shutil.copytree(path, f"{folder}/served")
+        os.sync()  # the kernel would otherwise write the copy while a commit waits for the disk
         with multiprocessing.get_context("spawn").Pool(1, maxtasksperchild=1) as pool:
             firsts = [pool.apply(first_search_ms, (path, turn)) for turn in self.checked[:5]]
         print(f"first vector search of a process: {statistics.median(firsts):.0f} ms")

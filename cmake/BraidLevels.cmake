@@ -28,7 +28,8 @@ set(BRAID_PATHS_Og
 # These are the exceptions within the cold folders.
 set(BRAID_PATHS_O2
   storage/schema/schema.cc
-  formats/input/tabular/infer/read_table.cc formats/input/tabular/infer/value_set.cc
+  formats/input/tabular/infer/cell_profiles.cc formats/input/tabular/infer/read_table.cc
+  formats/input/tabular/infer/value_set.cc
   txn/maintenance/early_flush.cc txn/maintenance/image_writer.cc txn/maintenance/maintenance.cc
   engine/admin/export.cc)
 

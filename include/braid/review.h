@@ -62,12 +62,18 @@ struct CheckOptions {
   bool warns = true;
 };
 
-/// What a list shows of an open request. A part is absent if it cannot be determined.
+/// A request, and for an open one what a list shows of it. A part is absent if it cannot be
+/// determined.
 struct Assessment {
+  /// It has no description, and its reviews have no names.
+  Request request;
   /// The number of rows that the source changes, under the caller's row rules.
   std::optional<std::uint64_t> size = {};
-  /// The result of check() without `warns`.
-  std::optional<Readiness> readiness = {};
+  /// These three summarise the result of check().
+  std::optional<std::uint64_t> conflicts = {};
+  /// The outcome of the first check that has not passed, if there is one.
+  std::optional<CheckOutcome> checks = {};
+  std::optional<bool> is_ready = {};
 };
 
 /// `already_exists` {request} if these branches have an open request.
@@ -100,8 +106,8 @@ Result<ReviewReceipt> give_verdict(Graph& graph, std::uint64_t number, Verdict v
 
 /// Plans the merge and runs the checks. Writes nothing.
 Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOptions& options = {});
-/// For a request from list() or get(). Fails only for damage, or if the call is cancelled.
-Result<Assessment> assess(const Graph& graph, const Request& request);
+/// The requests of list(), with their assessments.
+Result<std::vector<Assessment>> assess(const Graph& graph, const ListOptions& options = {});
 /// Runs the checks and merges `commit`, which must be the head of the source. The target replaces
 /// `options.branch`, and the strategy must be kFail. Conflicts are reported as by Graph::merge().
 Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& commit,

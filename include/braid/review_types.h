@@ -120,6 +120,8 @@ struct Protection {
   bool needs_independent = false;
 };
 
+enum class CheckOutcome : std::uint8_t { kPassed, kFailed, kNotRun };
+
 struct CheckResult {
   std::string name;
   /// The first kCheckRowsReported rows, and the warnings of the query.
@@ -132,6 +134,10 @@ struct CheckResult {
   bool was_run() const {
     const std::string* const reason = error ? error->detail("reason") : nullptr;
     return reason == nullptr || *reason != "row_rules";
+  }
+  CheckOutcome outcome() const {
+    if (!was_run()) return CheckOutcome::kNotRun;
+    return passed() ? CheckOutcome::kPassed : CheckOutcome::kFailed;
   }
 };
 

@@ -412,6 +412,14 @@ std::string encode_stored_document(const Value& value) {
   return encoding_of(value, Packing::kKept);
 }
 
+std::string_view encode_document(const Value& value, std::string& buffer) {
+  buffer.clear();
+  base::ByteWriter writer(std::move(buffer));
+  put_document(writer, value, Packing::kPlain);
+  buffer = std::move(writer).take();
+  return buffer;
+}
+
 void append_sized_document(base::ByteWriter& out, const Value& value) {
   put_child(out, value, Packing::kKept);
 }

@@ -40,6 +40,8 @@ Status check_document(const Value& value);
 
 /// The plain encoding, which hashes and keys use. Requires: `value` is canonical.
 std::string encode_document(const Value& value);
+/// The same in a buffer that the caller uses again.
+std::string_view encode_document(const Value& value, std::string& buffer);
 /// The encoding in which each packed list stays packed.
 std::string encode_stored_document(const Value& value);
 /// Appends the size of that encoding as a varint, and the encoding.

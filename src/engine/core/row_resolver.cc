@@ -331,7 +331,7 @@ Result<FoundRow> resolve_past_row(const history::Store& store, const manifest::R
   FoundRow best{.id = name.id};
   LabelKeys keys(name.type, name.is_edge);
   if (!at || keys.is_any()) return best;
-  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, at->position));
+  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store, at->position));
   const schema::Schema* const schema = &root.catalogs->schema_at(links.meta.catalog);
   if (!schema->is_schemaless()) return best;
   if (const auto view = history::view_of(store, root, at)) {

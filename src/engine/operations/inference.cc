@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/env.h"
 #include "base/util/ascii.h"
 #include "engine/core/handles.h"
 #include "engine/operations/changes.h"
@@ -149,6 +150,7 @@ Result<Inference> Inference::of_files(Call& call, const std::vector<InputFile>& 
     return call.host().hold(0);
   };
   context.hold = call.host().holder();
+  context.crew = env::Crew(env::real_env().workers, 0);
   const SourceOpener open = [&](std::size_t i) {
     const std::string& table = files[i].options.type;
     const bool is_renamed = files[i].is_table_name && tabular::type_name_of(table) != table;

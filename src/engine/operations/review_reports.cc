@@ -100,9 +100,9 @@ std::vector<MergeConflict> first_conflicts(const MergeResult& plan) {
           plan.conflicts.begin() + std::min(kListed, std::ssize(plan.conflicts))};
 }
 
-const char* outcome_of_check(const review::CheckResult& result) {
-  if (!result.was_run()) return "not run";
-  return result.passed() ? "passed" : "failed";
+const char* outcome_text(review::CheckOutcome outcome) {
+  if (outcome == review::CheckOutcome::kNotRun) return "not run";
+  return outcome == review::CheckOutcome::kPassed ? "passed" : "failed";
 }
 
 Value check_value(const review::CheckResult& result, bool keeps_types) {
@@ -119,31 +119,17 @@ Value check_value(const review::CheckResult& result, bool keeps_types) {
                       {"error", result.error ? error_value(*result.error) : Value()}});
 }
 
-/// `size`, `conflicts`, `checks` and `ready`. One request that cannot be checked spoils no list.
-Result<std::vector<Value>> assessment_cells(const Graph& graph, const review::Request& request) {
-  std::vector<Value> cells(4);
-  BRAID_ASSIGN(const review::Assessment assessed, review::assess(graph, request));
-  if (assessed.size) cells[0] = *assessed.size;
-  const std::optional<review::Readiness>& found = assessed.readiness;
-  if (!found) return cells;
-  cells[1] = std::uint64_t{found->plan.conflicts.size()};
-  if (!found->checks.empty()) {
-    const auto failed = std::ranges::find_if_not(found->checks, &review::CheckResult::passed);
-    cells[2] = failed == found->checks.end() ? "passed" : outcome_of_check(*failed);
-  }
-  cells[3] = found->blockers.empty();
-  return cells;
-}
-
 }  // namespace
 
-Result<QueryResult> request_rows(const Graph& graph, const std::vector<review::Request>& requests) {
+QueryResult request_rows(const std::vector<review::Assessment>& requests) {
   QueryResult rows{request_summary({}).names, {}};
   rows.columns.insert(rows.columns.end(), {"size", "conflicts", "checks", "ready"});
-  for (const review::Request& each : requests) {
-    BRAID_ASSIGN(const std::vector<Value> cells, assessment_cells(graph, each));
-    std::vector<Value>& row = rows.rows.emplace_back(request_summary(each).values);
-    row.insert(row.end(), cells.begin(), cells.end());
+  const auto cell = [](const auto& part) { return part ? Value(*part) : Value(); };
+  for (const review::Assessment& each : requests) {
+    std::vector<Value>& row = rows.rows.emplace_back(request_summary(each.request).values);
+    row.insert(row.end(),
+               {cell(each.size), cell(each.conflicts),
+                each.checks ? Value(outcome_text(*each.checks)) : Value(), cell(each.is_ready)});
   }
   return rows;
 }
@@ -240,7 +226,7 @@ Result<std::string> readiness_text(const review::Readiness& readiness, Vectors s
     return Unit{};
   };
   for (const review::CheckResult& each : readiness.checks) {
-    text += fmt::format("check {}: {}\n", printable(each.name), outcome_of_check(each));
+    text += fmt::format("check {}: {}\n", printable(each.name), outcome_text(each.outcome()));
     for (const Warning& warning : each.found.warnings)
       text += "warning: " + printable(warning) + "\n";
     QueryResult found = each.found;

@@ -13,8 +13,8 @@
 
 namespace braid::ops {
 
-/// Checks each open request. What the caller cannot find out is null.
-Result<QueryResult> request_rows(const Graph& graph, const std::vector<review::Request>& requests);
+/// What the caller cannot find out is null.
+QueryResult request_rows(const std::vector<review::Assessment>& requests);
 
 struct RequestPage {
   review::Request request;

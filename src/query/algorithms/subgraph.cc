@@ -13,6 +13,7 @@
 #include "query/algorithms/undirected_types.h"
 #include "query/plan/analysis.h"
 #include "query/runtime/graph/changed_rows.h"
+#include "query/runtime/schemaless/label_reader.h"
 
 namespace braid::algorithms {
 namespace {
@@ -35,6 +36,18 @@ Folding folding_of(Kind kind, const Options& options) {
 
 bool is_plain_weight(const datum::Datum& value) {
   return value.is_number() && value.as_real() > 0 && value.as_real() <= kWeightMax;
+}
+
+/// The stored nodes that have one of the labels. Null if any node may be selected.
+Result<const index::LabelledRows*> labelled_rows(runtime::GraphView& view,
+                                                 runtime::TableReader& table,
+                                                 const Options& options) {
+  if (!options.labels || options.labels->empty() || !view.schema().is_schemaless() ||
+      !view.changes().empty())
+    return static_cast<const index::LabelledRows*>(nullptr);
+  index::LabelTest any;
+  for (const std::string& label : *options.labels) any.push_back({label});
+  return view.label_reader(table, any).build();
 }
 
 }  // namespace
@@ -170,10 +183,13 @@ Status SelectedNodes::add_nodes(runtime::TableReader& table, const Options& opti
     }
     return budget.step();
   };
+  BRAID_ASSIGN(const index::LabelledRows* const labelled, labelled_rows(view_, table, options));
   for (table::RowNumber row = 0; row < rows->end(); ++row) {
-    if (rows->is_live(row)) BRAID_TRY(add(table.element_of(row)));
+    if (labelled != nullptr) row = labelled->next(row, rows->end());
+    if (row == rows->end() || !rows->is_live(row)) continue;
+    BRAID_TRY(add(table.element_of(row)));
+    ++view_.context().counters.rows_scanned;
   }
-  view_.context().counters.rows_scanned += rows->count();
   if (const auto changed = changes.tables.find(position); changed != changes.tables.end()) {
     for (const Element element : changed->second.created) BRAID_TRY(add(element));
   }

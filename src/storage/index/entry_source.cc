@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <ranges>
 #include <string>
 #include <utility>
 
@@ -28,6 +29,8 @@ constexpr std::uint64_t kLivenessSamples = 8;
 constexpr std::uint64_t kDeadEntriesBeforeSkipping = 4;
 // Indexing a log record in memory costs about as much as reading this many entries.
 constexpr std::uint64_t kFlushedEntriesPerRecord = 32;
+// After so many dead entries of the first fragment that has any, all sources are opened.
+constexpr std::uint64_t kFirstSourceEntriesMax = 16;
 // With more fragments, a lookup first asks the summaries of their index files.
 constexpr std::size_t kSearchedFragmentsMax = 2;
 
@@ -364,19 +367,23 @@ Status open_unflushed(const IndexRead& read, const LogWindow& window, const KeyR
 // update that changes the labels keeps no key. The footer of a remote fragment would cost a request
 // besides that for its index file.
 Result<bool> may_have_label(const IndexRead& read, const table::PinnedFragment& pinned) {
-  if (read.label.empty() || read.store.is_remote()) return true;
+  if (read.label.empty()) return true;
+  if (!pinned.pin->summary.may_have_label(read.label)) return false;
+  if (read.store.is_remote()) return true;
   BRAID_ASSIGN(const auto rows, read.image.open(pinned));
   return rows->label_counts() == nullptr || rows->label_counts()->of(read.label).rows > 0;
 }
 
-Result<bool> has_live_row(const EntrySources& sources) {
-  for (const auto& source : sources) {
-    while (true) {
+// The sources take turns, because all rows of an older one may have been replaced.
+Result<bool> has_live_row(EntrySources sources, std::uint64_t turns_max = UINT64_MAX) {
+  for (; turns_max > 0 && !sources.empty(); --turns_max) {
+    for (auto& source : std::views::reverse(sources)) {
       BRAID_ASSIGN(const bool has_entry, source->advance());
-      if (!has_entry) break;
-      BRAID_ASSIGN(const auto row, source->live_row());
+      BRAID_ASSIGN(const auto row, has_entry ? source->live_row() : std::optional<Match>());
       if (row) return true;
+      if (!has_entry) source = nullptr;
     }
+    std::erase(sources, nullptr);
   }
   return false;
 }
@@ -405,6 +412,9 @@ Result<TableParts> TableParts::of(const table::Image& image, TableId table) {
 }
 
 Result<std::uint64_t> TableParts::take_counted(std::string_view label, const IndexStore& store) {
+  std::erase_if(fragments_, [&](const table::PinnedFragment* pinned) {
+    return !pinned->pin->summary.may_have_label(label);
+  });
   if (store.is_remote()) return std::uint64_t{0};
   std::atomic<std::uint64_t> total = 0;
   BRAID_TRY(env::read_together(fragments_.size(), [&](std::size_t i) -> Status {
@@ -520,10 +530,10 @@ Result<bool> has_live_entry(IndexRead& read, const KeyRange& range) {
     return Unit{};
   }));
   std::erase(sources, nullptr);
-  BRAID_ASSIGN(const bool is_found, has_live_row(sources));
+  BRAID_ASSIGN(const bool is_found, has_live_row(std::move(sources), kFirstSourceEntriesMax));
   if (is_found) return true;
   BRAID_ASSIGN(sources, open_sources(read, range));
-  return has_live_row(sources);
+  return has_live_row(std::move(sources));
 }
 
 }  // namespace braid::index

@@ -28,6 +28,7 @@ Result<std::vector<LabelEntries>> LabelEntries::open(
 }
 
 Result<bool> LabelEntries::read_footer() {
+  if (!pinned_.pin->summary.may_have_label(label_)) return true;
   BRAID_ASSIGN(const auto rows, fragment());
   if (rows->label_counts() == nullptr) return false;
   const table::LabelCount count = rows->label_counts()->of(label_);

@@ -21,31 +21,66 @@ void set_bit_range(BitmapWords& words, std::uint64_t begin, std::uint64_t end) {
   }
 }
 
-Result<BitmapWords> rows_with_labels(const table::Image& image, const table::FragmentRows& rows,
-                                     std::span<const std::string> labels, IndexStore& store,
-                                     const table::MayGoOn& may_go_on) {
-  BitmapWords all((std::size_t{rows.end()} + 63) / 64);
-  set_bit_range(all, 0, rows.end());
-  for (const std::string& label : labels) {
-    BitmapWords one(all.size());
-    BRAID_ASSIGN(auto parts, LabelEntries::open(image, rows.fragments(), label, store));
-    const env::ReadAhead ahead([&parts] {
-      env::ReadAhead::Reads reads;
-      for (const LabelEntries& part : parts)
-        reads.emplace_back(
-            [own = part]() mutable { return own.for_each_run([](auto, auto) {}, table::go_on); });
-      return reads;
-    });
-    for (std::size_t i = 0; i < parts.size(); ++i) {
-      BRAID_TRY(may_go_on());
-      LabelEntries entries = parts[i];
-      const std::uint64_t offset = rows.first_of(i);
-      const auto add = [&](std::uint32_t first, std::uint32_t count) {
-        set_bit_range(one, offset + first, offset + first + count);
-      };
-      BRAID_TRY(entries.for_each_run(add, may_go_on));
-    }
-    for (std::size_t i = 0; i < all.size(); ++i) all[i] &= one[i];
+/// The words of a bitmap from `first` on. The others are 0.
+struct WordRange {
+  std::size_t first = 0;
+  BitmapWords words = {};
+
+  std::size_t end() const { return first + words.size(); }
+  std::uint64_t operator[](std::size_t at) const {
+    return at >= first && at < end() ? words[at - first] : 0;
+  }
+  void unite(WordRange other) {
+    if (words.empty()) std::swap(*this, other);
+    if (other.words.empty()) return;
+    WordRange both{std::min(first, other.first)};
+    for (std::size_t at = both.first; at < std::max(end(), other.end()); ++at)
+      both.words.push_back((*this)[at] | other[at]);
+    *this = std::move(both);
+  }
+};
+
+Result<WordRange> rows_with_label(const table::Image& image, const table::FragmentRows& rows,
+                                  const std::string& label, IndexStore& store,
+                                  const table::MayGoOn& may_go_on) {
+  BRAID_ASSIGN(auto parts, LabelEntries::open(image, rows.fragments(), label, store));
+  const env::ReadAhead ahead([&parts] {
+    env::ReadAhead::Reads reads;
+    for (const LabelEntries& part : parts)
+      reads.emplace_back(
+          [own = part]() mutable { return own.for_each_run([](auto, auto) {}, table::go_on); });
+    return reads;
+  });
+  WordRange found;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    if (parts[i].size() == 0) continue;
+    BRAID_TRY(may_go_on());
+    const std::uint64_t begin = rows.first_of(i);
+    const std::uint64_t end = i + 1 < parts.size() ? rows.first_of(i + 1) : rows.end();
+    if (found.words.empty()) found.first = begin / 64;
+    found.words.resize(((end + 63) / 64) - found.first);
+    const std::uint64_t offset = begin - (64 * found.first);
+    const auto add = [&](std::uint32_t first, std::uint32_t count) {
+      set_bit_range(found.words, offset + first, offset + first + count);
+    };
+    LabelEntries entries = parts[i];
+    BRAID_TRY(entries.for_each_run(add, may_go_on));
+  }
+  return found;
+}
+
+Result<WordRange> rows_with_labels(const table::Image& image, const table::FragmentRows& rows,
+                                   std::span<const std::string> labels, IndexStore& store,
+                                   const table::MayGoOn& may_go_on) {
+  if (labels.empty()) {
+    WordRange all{0, BitmapWords((std::size_t{rows.end()} + 63) / 64)};
+    set_bit_range(all.words, 0, rows.end());
+    return all;
+  }
+  BRAID_ASSIGN(WordRange all, rows_with_label(image, rows, labels.front(), store, may_go_on));
+  for (const std::string& label : labels.subspan(1)) {
+    BRAID_ASSIGN(const WordRange one, rows_with_label(image, rows, label, store, may_go_on));
+    for (std::size_t i = 0; i < all.words.size(); ++i) all.words[i] &= one[all.first + i];
   }
   return all;
 }
@@ -56,19 +91,22 @@ Result<std::shared_ptr<const LabelledRows::Bitmap>> LabelledRows::bitmap_of(
     const table::Image& image, const table::FragmentRows& rows, LabelTest test, IndexStore& store,
     const table::MayGoOn& may_go_on) {
   if (test.empty()) test.emplace_back();
-  BitmapWords words((std::size_t{rows.end()} + 63) / 64);
-  const std::span<const std::uint64_t> live = rows.live().words();
+  WordRange found;
   for (const std::vector<std::string>& labels : test) {
-    BRAID_ASSIGN(const BitmapWords one, rows_with_labels(image, rows, labels, store, may_go_on));
-    for (std::size_t i = 0; i < one.size(); ++i)
-      words[i] |= live.empty() ? one[i] : one[i] & live[i];
+    BRAID_ASSIGN(WordRange one, rows_with_labels(image, rows, labels, store, may_go_on));
+    found.unite(std::move(one));
   }
+  BitmapWords& words = found.words;
+  const std::span<const std::uint64_t> live = rows.live().words();
+  for (std::size_t i = 0; !live.empty() && i < words.size(); ++i) words[i] &= live[found.first + i];
   while (!words.empty() && words.back() == 0) words.pop_back();
   const auto first = std::ranges::find_if(words, [](std::uint64_t bits) { return bits != 0; });
-  Bitmap out{std::move(test),
-             static_cast<std::uint32_t>(first - words.begin()),
-             {first, words.end()},
-             {0}};
+  Bitmap out{
+      std::move(test),
+      static_cast<std::uint32_t>(
+          words.empty() ? 0 : (first - words.begin()) + static_cast<std::ptrdiff_t>(found.first)),
+      {first, words.end()},
+      {0}};
   out.ranks.reserve(out.words.size() + 1);
   for (const std::uint64_t bits : out.words)
     out.ranks.push_back(out.ranks.back() + static_cast<RowNumber>(std::popcount(bits)));

@@ -126,6 +126,11 @@ struct FragmentSummary {
   std::uint64_t rows = 0;
   std::string first_id;
   std::string last_id;
+  /// LabelCounts::bits() of a fragment that counts its labels; otherwise 0.
+  std::uint64_t label_bits = 0;
+
+  /// False only if no row has this label or edge type.
+  bool may_have_label(std::string_view label) const;
   friend bool operator==(const FragmentSummary&, const FragmentSummary&) = default;
 };
 

@@ -367,8 +367,10 @@ Result<FragmentSummary> FragmentWriter::finish() {
   }
   if (labels_ != nullptr) {
     footer.front().second += kShreddedFormatSuffix;
-    if (const auto counts = labels_->encode())
+    if (const auto counts = labels_->encode()) {
       footer.emplace_back(kFragmentLabelsKey, encode_checked(*counts));
+      summary_.label_bits = labels_->bits();
+    }
   }
   if (statistics_ != nullptr) {
     footer.emplace_back(kFragmentStatisticsKey,

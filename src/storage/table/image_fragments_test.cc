@@ -172,6 +172,15 @@ TEST(Pins, ReadBackAsTheyWereWritten) {
   EXPECT_EQ(*decode_pins(encode_pins({})), std::vector<Pin>());
 }
 
+TEST(Pins, LabelBitsStandBeforeTheRowsAndHaveTheirLowestBit) {
+  Pin pin{TableId{1}, "o", 2, {}, {3, "a", "b", 0x8001}};
+  const std::string bytes = encode_pins({pin});
+  EXPECT_EQ(base::hex(bytes.substr(bytes.size() - 14)), "0001800000000000000301610162");
+  EXPECT_EQ(*decode_pins(bytes), std::vector{pin});
+  pin.summary.label_bits = 0x8000;
+  EXPECT_FALSE(decode_pins(encode_pins({pin})).ok());
+}
+
 TEST(Pins, AnythingElseIsCorrupt) {
   const std::string bytes = encode_pins(two_pins());
   for (std::size_t size = 0; size < bytes.size(); ++size) {

@@ -3,6 +3,8 @@
 
 #include "base/columns/packed/coded_lists.h"
 #include "base/util/coding.h"
+#include "base/util/hash.h"
+#include "storage/table/fragment.h"
 
 namespace braid::table {
 namespace {
@@ -10,6 +12,12 @@ namespace {
 // Opening a fragment decodes them all.
 constexpr std::size_t kCountedLabelsMax = 128;
 constexpr std::size_t kCountedLabelBytesMax = 4096;
+
+/// Two of the bits 1 to 63, and bit 0. They are stored (docs/formats/records.md).
+std::uint64_t bits_of_label(std::string_view label) {
+  const base::Hash128 hash = base::xxh3_128(label);
+  return 1U | (std::uint64_t{2} << (hash.low % 63)) | (std::uint64_t{2} << (hash.high % 63));
+}
 
 }  // namespace
 
@@ -68,6 +76,16 @@ void LabelCounts::add_run(std::string_view label, std::uint64_t first, std::uint
 LabelCount LabelCounts::of(std::string_view label) const {
   const auto found = counts_.find(label);
   return found == counts_.end() ? LabelCount{} : found->second;
+}
+
+std::uint64_t LabelCounts::bits() const {
+  std::uint64_t all = 1;
+  for (const auto& entry : counts_) all |= bits_of_label(entry.first);
+  return all;
+}
+
+bool FragmentSummary::may_have_label(std::string_view label) const {
+  return label_bits == 0 || (bits_of_label(label) & ~label_bits) == 0;
 }
 
 }  // namespace braid::table

@@ -34,6 +34,8 @@ class LabelCounts {
   /// Adds the column of labels or types of the next batch.
   void add(const columnar::arrow::Array& column);
   LabelCount of(std::string_view label) const;
+  /// A Bloom filter of the labels, which is never 0. Requires: encode() gives bytes.
+  std::uint64_t bits() const;
 
   friend bool operator==(const LabelCounts& left, const LabelCounts& right) {
     return left.counts_ == right.counts_;

@@ -103,8 +103,12 @@ class LabelScanner {
 
   Status find_ranges() {
     BRAID_ASSIGN(auto pins, image_.fragments(scan_.table));
-    std::erase_if(pins,
-                  [&](const auto& each) { return each.pin->summary.last_id < scan_.first_id; });
+    std::erase_if(pins, [&](const PinnedFragment& each) {
+      const FragmentSummary& summary = each.pin->summary;
+      const auto may_have = [&](const std::string& label) { return summary.may_have_label(label); };
+      return summary.last_id < scan_.first_id ||
+             (is_counted_ && std::ranges::none_of(scan_.labels, may_have));
+    });
     BRAID_ASSIGN(const auto fragments,
                  image_.open_all({pins.data(), is_counted_ ? pins.size() : 0}));
     for (std::size_t i = 0; i < pins.size(); ++i) {

@@ -22,6 +22,10 @@ void write_pin(base::ByteWriter& writer, const Pin& pin) {
   writer.bytes(pin.object);
   writer.u64(pin.size_bytes);
   writer.array(pin.digest);
+  if (pin.summary.label_bits != 0) {
+    writer.varint(0);
+    writer.u64(pin.summary.label_bits);
+  }
   writer.varint(pin.summary.rows);
   writer.bytes(pin.summary.first_id);
   writer.bytes(pin.summary.last_id);
@@ -34,6 +38,11 @@ Pin read_pin(base::ByteReader& reader) {
   pin.size_bytes = reader.u64();
   pin.digest = reader.array<base::Digest>();
   pin.summary.rows = reader.varint();
+  if (pin.summary.rows == 0) {
+    pin.summary.label_bits = reader.u64();
+    if (pin.summary.label_bits % 2 == 0) reader.fail();
+    pin.summary.rows = reader.varint();
+  }
   pin.summary.first_id = reader.bytes();
   pin.summary.last_id = reader.bytes();
   const bool whole = !pin.object.empty() && pin.size_bytes > 0 && pin.summary.rows > 0 &&

@@ -98,8 +98,7 @@ Status MutationBuilder::step() {
 Status MutationBuilder::expect(TableId table_id, std::size_t rows, std::size_t edits,
                                std::shared_ptr<const NumberedRows> stored) {
   Table& table = table_of(table_id);
-  table.rows.reserve(table.rows.size() + rows);
-  table.before.reserve(table.rows.size() + rows);
+  table.expected_rows = rows;
   table.edited.reserve(edits);
   // Only a lookup records the nodes that could hide an edge.
   if (stored == nullptr || (table.is_edge && image_.is_restricted())) return Unit{};
@@ -138,6 +137,8 @@ std::optional<MutationBuilder::Row> MutationBuilder::known(Table& table, std::st
 
 MutationBuilder::Row MutationBuilder::enter(Table& table, std::string_view id,
                                             std::optional<StoredRow> stored) {
+  table.rows.reserve(table.expected_rows);
+  table.before.reserve(table.expected_rows);
   table.rows.add(std::string(id));
   Before& before = table.before.emplace_back();
   before.ordinal = kNoOrdinal;
@@ -192,6 +193,11 @@ Result<std::optional<std::string>> MutationBuilder::create(RowWrite& row, bool i
   RowImage made;
   BRAID_TRY(make_row(row, made));
   Table& table = table_of(row.type->id);
+  if (!row.id && !row.type->is_keyed() && plan_ == nullptr && !image_.is_restricted() &&
+      embedding_type(row.type->id) == nullptr) {
+    BRAID_TRY(add_fresh(table, row, std::move(made)));
+    return std::optional<std::string>();
+  }
   BRAID_ASSIGN(const Row found, claim_id(table, row, made.id));
   if (found.now) return std::optional(std::move(made.id));
   const Successor other = row.id ? Successor::kAnyEnds : Successor::kSameEnds;

@@ -148,8 +148,12 @@ class MutationBuilder {
     std::vector<Before> before;
     /// Of some of the stored rows, by their position in `rows`.
     std::map<std::size_t, RowNote> notes;
-    /// The results of edit().
+    /// The results of edit() and add_fresh(), and the client's ordinal of each.
     std::vector<RowChange> edited;
+    std::vector<std::size_t> edited_ordinals;
+    bool has_fresh_rows = false;
+    /// The writes that expect() has announced besides the edits.
+    std::size_t expected_rows = 0;
     /// The positions of those that may have changed a key or a foreign key.
     std::vector<std::size_t> bound_edits;
     /// Whether an update gives a row other unique tuples.
@@ -219,6 +223,8 @@ class MutationBuilder {
   /// These two return whether the row has changed.
   Result<bool> edit_values(const Table& table, RowImage& row, Edit& changes, RowNote& note);
   Result<bool> edit_members(const Table& table, RowImage& row, Edit& changes);
+  /// create() for a row whose id was drawn for it, and which nothing else can concern.
+  Status add_fresh(Table& table, const RowWrite& write, RowImage made);
   /// Merges the edited rows into the settled ones.
   Status settle_edited(Table& table, PendingRows::Table& out);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// MutationBuilder: updates of single values.
+// MutationBuilder: updates of single values, and other rows that need no lookup by id.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -202,6 +202,7 @@ Result<std::uint64_t> MutationBuilder::edit(TableId table_id, std::string_view i
        std::ranges::any_of(changes.members, is_bound_member)))
     table.bound_edits.push_back(table.edited.size());
   table.edited.push_back({ChangeKind::update, stored->stamp, std::move(row)});
+  table.edited_ordinals.push_back(kNoOrdinal);
   if (!table.type->is_schemaless) return bytes;
   // edit_members() has left only the members that differ. Other values may be whole columns.
   const bool sets_document = std::ranges::count(changes.assigned, schema::kPropertiesProperty,
@@ -215,15 +216,33 @@ Result<std::uint64_t> MutationBuilder::edit(TableId table_id, std::string_view i
   return bytes;
 }
 
+// A statement draws its ids in sequence, so they are all new if the first one is.
+Status MutationBuilder::add_fresh(Table& table, const RowWrite& write, RowImage made) {
+  BRAID_TRY(step());
+  if (!std::exchange(table.has_fresh_rows, true)) {
+    BRAID_ASSIGN(const auto stored, stored_row(table, made.id, Reading::kReferences));
+    if (stored) return exists_already(write, made.id);
+    table.edited.reserve(table.edited.capacity() + table.expected_rows);
+  }
+  BRAID_TRY(load_hashed_values(*table.type, nullptr, &made));
+  hash_.replace(*table.type, table.is_edge, nullptr, &made);
+  table.edited.push_back({ChangeKind::insert, Position{}, std::move(made)});
+  table.edited_ordinals.push_back(write.ordinal);
+  (table.is_edge ? counts_.edges_inserted : counts_.nodes_inserted) += 1;
+  return validate_row({*table.type, table.edited.back(), write.ordinal}, poll_);
+}
+
 Status MutationBuilder::settle_edited(Table& table, PendingRows::Table& out) {
   if (table.edited.empty()) return Unit{};
   std::vector<RowChange> all = std::move(table.edited);
   for (const RowChange& change : all) {
+    if (change.kind != ChangeKind::update) continue;
     BRAID_TRY(step());
     BRAID_TRY(validate_row({*table.type, change, kNoOrdinal}, poll_));
+    (table.is_edge ? counts_.edges_updated : counts_.nodes_updated) += 1;
   }
-  (table.is_edge ? counts_.edges_updated : counts_.nodes_updated) += all.size();
-  out.ordinals.insert(out.ordinals.begin(), all.size(), kNoOrdinal);
+  out.ordinals.insert(out.ordinals.begin(), table.edited_ordinals.begin(),
+                      table.edited_ordinals.end());
   std::ranges::move(out.changes, std::back_inserter(all));
   const auto id_of_change = [](const RowChange& change) -> std::string_view {
     return change.row.id;

@@ -94,7 +94,7 @@ base::Hash128 RowHash::hash_cell(std::size_t property, const Value& value) {
   }
   if (declared.type.kind != columnar::ScalarKind::json || value.is_null())
     return cells_.hash(declared.id, value);
-  return cells_.hash_text(declared.id, columnar::encode_document(value));
+  return cells_.hash_text(declared.id, columnar::encode_document(value, document_));
 }
 
 void RowHash::note_edit(const schema::RecordType& type, bool is_edge, const RowImage& row,

@@ -74,6 +74,7 @@ class RowHash {
   /// Of the row at hand; kept for their memory.
   columnar::RowIdentity identity_;
   columnar::CellHasher cells_;
+  std::string document_;
   std::set<Term> labels_;
   /// Two labels that are in `labels_`. Most rows repeat them.
   std::array<std::pair<std::optional<TableId>, std::string>, 2> recent_labels_ = {};

@@ -102,7 +102,7 @@ std::optional<AncestorStep> take_last_step(std::string_view& text) {
 Result<Revision> follow_step(const Store& store, Revision at, const AncestorStep& step) {
   for (std::uint64_t left = step.count; left > 0 && at; --left) {
     BRAID_TRY(store.step_commit());
-    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, at->position));
+    BRAID_ASSIGN(const CommitLinks links, links_at(store, at->position));
     if (step.is_nth_parent)
       return step.count <= links.parents.size() ? Revision(links.parents[step.count - 1])
                                                 : Revision();
@@ -226,11 +226,6 @@ Result<CommitLinks> links_of(const log::Record& record) {
     if (links.parents.empty()) links.parents.push_back(*source.fork.head);
   }
   return links;
-}
-
-Result<CommitLinks> links_at(const log::CommitLog& log, Position position) {
-  BRAID_ASSIGN(const log::Record record, log::read_one(log, position));
-  return links_of(record);
 }
 
 Status check_revision_size(std::string_view text) {

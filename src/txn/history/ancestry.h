@@ -30,7 +30,8 @@ struct CommitLinks {
   Revision first_parent() const { return meta.parents.empty() ? Revision() : meta.parents.front(); }
 };
 Result<CommitLinks> links_of(const log::Record& record);
-Result<CommitLinks> links_at(const log::CommitLog& log, Position position);
+/// It reads the record only if the store's cache (outlines.h) lacks them.
+Result<CommitLinks> links_at(const Store& store, Position position);
 
 struct Ancestor {
   log::Record record;

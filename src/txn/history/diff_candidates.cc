@@ -19,7 +19,7 @@ Position position_of(const Revision& commit) { return commit ? commit->position 
 /// Calls `visit(outline, is on the path of to)`, newest first, while it returns true. Returns the
 /// common first-parent ancestor, unless it was stopped.
 template <class Visit>
-Result<Position> walk_to_common_ancestor(const Outlines& outlines, const CommitView& earlier,
+Result<Position> walk_to_common_ancestor(Outlines outlines, const CommitView& earlier,
                                          const CommitView& later, const Visit& visit) {
   Position from = position_of(earlier.branch.head);
   Position to = position_of(later.branch.head);
@@ -84,7 +84,7 @@ Result<std::optional<OwnCommits>> own_commits_of(const Store& store, const manif
 
 /// Calls `visit(outline)` while it returns true.
 template <class Visit>
-Status walk_own_commits(const Outlines& outlines, const OwnCommits& own, const Visit& visit) {
+Status walk_own_commits(Outlines outlines, const OwnCommits& own, const Visit& visit) {
   return walk_spans(own.spans, [&](Position position) -> Result<std::optional<Position>> {
     BRAID_ASSIGN(const OutlinePointer commit, outlines.at(position));
     BRAID_ASSIGN(const bool continues,

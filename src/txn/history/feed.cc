@@ -34,7 +34,7 @@ Result<Revision> cursor_commit(const Store& store, const manifest::Root& root,
   if (options.cursor == kFeedBeginning) return Revision();
   BRAID_ASSIGN(const Revision commit, resolve(store, root, options.cursor, options.branch));
   if (!commit) return commit;
-  BRAID_ASSIGN(const CommitLinks links, links_at(store.log, commit->position));
+  BRAID_ASSIGN(const CommitLinks links, links_at(store, commit->position));
   if (is_in_history(branch, links.meta, commit->position)) return commit;
   return feed_gap("the cursor is not in the history of this branch", options.cursor)
       .with("branch", branch.name);
@@ -235,7 +235,7 @@ Result<RowHistory> row_history(const Store& store, const manifest::Root& root, c
   BRAID_ASSIGN(const Revision at, start_of(store, root, options));
   Position catalog = manifest::kFirstCatalog;
   if (at) {
-    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, at->position));
+    BRAID_ASSIGN(const CommitLinks links, links_at(store, at->position));
     catalog = links.meta.catalog;
   }
   const schema::Schema& schema = root.catalogs->schema_at(catalog);
@@ -254,7 +254,7 @@ Result<RowHistory> row_history(const Store& store, const manifest::Root& root, c
   const table::SchemaVersion* const conversion = table::conversion_of(*root.catalogs->at(catalog));
   if (conversion != nullptr && !history.entries.empty() &&
       history.entries.back().commit.position == conversion->position) {
-    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, conversion->position));
+    BRAID_ASSIGN(const CommitLinks links, links_at(store, conversion->position));
     BRAID_ASSIGN(RowHistory earlier,
                  history_in_table(store, root, links.first_parent(),
                                   table::table_before(*conversion, row.is_edge), row, options));

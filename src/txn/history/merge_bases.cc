@@ -19,7 +19,7 @@ struct IndexedCommit {
 };
 
 Result<IndexedCommit> indexed_commit(const AncestryIndex& index, Position position) {
-  BRAID_ASSIGN(const CommitLinks links, links_at(index.store().log, position));
+  BRAID_ASSIGN(const CommitLinks links, links_at(index.store(), position));
   const auto fork = manifest::fork_at(index.root().branches, links.meta, position);
   return IndexedCommit{{links.meta.id, position}, fork ? lineage_of(*fork) : Lineage()};
 }

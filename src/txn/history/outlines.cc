@@ -130,24 +130,59 @@ Position generation_of(const log::CommitLog& log) {
   return archived == nullptr ? Position{} : archived->generation()->record;
 }
 
-Result<OutlinePointer> Outlines::at(Position position) const {
-  BRAID_TRY(store_.step_row());
-  if (store_.outlines != nullptr) {
-    OutlineCache::Entry known = store_.outlines->outlines_.get(position);
-    if (known.outline != nullptr && known.generation == generation_)
-      return std::move(known.outline);
+Result<CommitLinks> links_at(const Store& store, Position position) {
+  constexpr std::uint64_t kLinksBytes = 512;
+  const Position generation = generation_of(store.log);
+  if (store.outlines != nullptr) {
+    auto known = store.outlines->links_.get(position);
+    if (known.part && known.generation == generation) return *std::move(known.part);
   }
+  BRAID_ASSIGN(const log::Record record, log::read_one(store.log, position));
+  BRAID_ASSIGN(CommitLinks links, links_of(record));
+  if (store.outlines != nullptr) {
+    store.outlines->links_.put(
+        position, {generation, links},
+        kLinksBytes + (links.meta.tables.size() * sizeof(manifest::TableCounts)));
+  }
+  return links;
+}
+
+Result<OutlinePointer> Outlines::at(Position position) {
+  BRAID_TRY(store_.step_row());
+  const std::uint64_t number = position.value / block_.size();
+  if (std::exchange(block_number_, number) != number) {
+    block_ = {};
+    if (store_.outlines != nullptr) {
+      auto known = store_.outlines->blocks_.get(number);
+      if (known.generation == generation_) block_ = std::move(known.part);
+    }
+  }
+  OutlinePointer& outline = block_.at(position.value % block_.size());
+  if (outline != nullptr) return outline;
   BRAID_TRY(store_.step_commit());
-  OutlinePointer outline;
   BRAID_TRY(store_.log.read(position, position, [&](const log::Record& record) -> Status {
     BRAID_ASSIGN(CommitOutline read, outline_of(store_, root_, record));
     outline = std::make_shared<const CommitOutline>(std::move(read));
     return Unit{};
   }));
   if (outline == nullptr) return commit::does_not_follow(position, "parent");
-  if (store_.outlines != nullptr)
-    store_.outlines->outlines_.put(position, {generation_, outline}, outline->bytes);
+  if (store_.outlines != nullptr) keep(outline);
   return outline;
+}
+
+void Outlines::keep(const OutlinePointer& outline) {
+  auto blocks = store_.outlines->blocks_.access();
+  auto place = blocks.find(block_number_);
+  if (place != blocks.end() && place->value.generation != generation_) {
+    blocks.erase(place);
+    place = blocks.end();
+  }
+  if (place == blocks.end()) place = blocks.add(block_number_, {generation_, {}});
+  OutlineCache::Block& block = blocks.use(place).part;
+  OutlinePointer& kept = block.at(outline->position.value % block.size());
+  if (kept != nullptr) return;
+  kept = outline;
+  blocks.set_cost(place, {std::max(place->cost.bytes, 2 * sizeof(block)) + outline->bytes});
 }
 
 }  // namespace braid::history

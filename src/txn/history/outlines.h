@@ -5,6 +5,7 @@
 // Threads: OutlineCache any; Outlines one.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -77,16 +78,27 @@ Position generation_of(const log::CommitLog& log);
 
 class OutlineCache {
  public:
-  void clear() { outlines_.clear(); }
+  void clear() {
+    blocks_.clear();
+    links_.clear();
+  }
 
  private:
   friend class Outlines;
+  friend Result<CommitLinks> links_at(const Store& store, Position position);
+
+  /// A walk takes the outlines of so many consecutive positions at once.
+  static constexpr std::size_t kBlockPositions = 64;
+  using Block = std::array<OutlinePointer, kBlockPositions>;
+  template <class Part>
   struct Entry {
-    /// generation_of() the log before its record was read.
+    /// generation_of() the log before the records were read.
     Position generation;
-    OutlinePointer outline;
+    Part part;
   };
-  env::Cache<Position, Entry> outlines_;
+  env::Cache<std::uint64_t, Entry<Block>> blocks_;
+  /// The links of single commits, which need less of a record than an outline does.
+  env::Cache<Position, Entry<std::optional<CommitLinks>>> links_;
 };
 
 /// Reads outlines through the store's cache.
@@ -97,12 +109,17 @@ class Outlines {
       : store_(store), root_(root), generation_(generation_of(store.log)) {}
 
   /// Requires: the root has the position. `bad_request` if the record is no commit of a branch.
-  Result<OutlinePointer> at(Position position) const;
+  Result<OutlinePointer> at(Position position);
 
  private:
+  void keep(const OutlinePointer& outline);
+
   const Store& store_;
   const manifest::Root& root_;
   Position generation_;
+  /// A copy of the cached block that was used last.
+  std::uint64_t block_number_ = UINT64_MAX;
+  OutlineCache::Block block_;
 };
 
 }  // namespace braid::history

@@ -101,7 +101,7 @@ Result<bool> may_have_hidden_rows(const Store& store,
   Revision then = branch.head;
   while (then && then->position > since) {
     BRAID_TRY(store.step_commit());
-    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, then->position));
+    BRAID_ASSIGN(const CommitLinks links, links_at(store, then->position));
     then = links.first_parent();
   }
   if (!then) return false;

@@ -140,7 +140,7 @@ class OriginKeeper {
   /// Empty if the rows are not all known or have too many values, or if the commit is not always
   /// stored and replaced no version with stored origins.
   Result<Entries> trace(const manifest::Root& root, const Candidate& commit) {
-    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store_.log, commit.position));
+    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store_, commit.position));
     const history::Revision head = manifest::CommitRef{links.meta.id, commit.position};
     BRAID_ASSIGN(const auto before, history::view_of(store_, root, links.first_parent()));
     BRAID_ASSIGN(const auto after, history::view_of(store_, root, head));

@@ -29,7 +29,7 @@ std::optional<CommitId> id_of_revision(const history::Revision& commit) {
 /// nothing, and two branches that merge each other would never be up to date.
 Result<bool> is_own_head(const history::Store& store, const manifest::CommitRef& source,
                          const history::Revision& head) {
-  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, source.position));
+  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store, source.position));
   return links.is_fast_forward && links.parents.back() == head;
 }
 

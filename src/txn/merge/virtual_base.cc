@@ -209,7 +209,7 @@ Result<Position> VirtualBases::find_merge_of(const BaseSet& set) {
     if (!next.is_clean || next.first_parent != own.position ||
         next.source.position != set.commits[1 - i].position)
       continue;
-    BRAID_ASSIGN(const auto links, history::links_at(index_.store().log, next.merge.position));
+    BRAID_ASSIGN(const auto links, history::links_at(index_.store(), next.merge.position));
     if (links.first_parent() != own) continue;  // a commit landed while the merge was planned
     const auto input = commit_input(manifest::CommitRef{links.meta.id, next.merge.position});
     if (input) return next.merge.position;

@@ -81,7 +81,7 @@ class TableSearch {
         BRAID_TRY(store.step_commit());
         const bool is_of_target = head && (!base || base->position < head->position);
         history::Revision& newer = is_of_target ? head : base;
-        BRAID_ASSIGN(const auto links, history::links_at(store.log, newer->position));
+        BRAID_ASSIGN(const auto links, history::links_at(store, newer->position));
         add_writes(links.meta, is_of_target, writes);
         newer = links.first_parent();
       }

@@ -324,7 +324,8 @@ class UndoPlanner {
   bool has_later_undo(const Commit& named) const {
     return std::ranges::any_of(scope_.window() | std::views::values, [&](const Step& step) {
       const auto omits_part = [&](const history::CommitSpan& span) {
-        for (auto at = scope_.window().upper_bound(span.after);
+        for (auto at = std::ranges::upper_bound(scope_.window(), span.after, {},
+                                                &Window::value_type::first);
              at != scope_.window().end() && at->first <= std::min(span.up_to, named.position);
              ++at) {
           if (at->second.is_selected && at->second.commit->branch == span.branch) return true;
@@ -353,7 +354,7 @@ class UndoPlanner {
 Result<MergePlan> plan_commit_replay(const history::Store& store, const history::CommitView& target,
                                      const manifest::CommitRef& commit, bool is_revert,
                                      const Decisions& decisions, const PlanContext& context) {
-  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, commit.position));
+  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store, commit.position));
   BRAID_ASSIGN(const auto before, history::view_of(store, *target.root, links.first_parent()));
   BRAID_ASSIGN(const auto after, history::view_of(store, *target.root, commit));
   return plan_replay(store, target, is_revert ? after : before, is_revert ? before : after,

@@ -40,7 +40,7 @@ class Frontier {
 
   void add(Position commit, unsigned sides) {
     if (commit == Position{}) return;
-    unsigned& own = sides_[commit];
+    unsigned& own = place_of(commit);
     count(own, -1);
     own |= sides;
     count(own, 1);
@@ -49,18 +49,26 @@ class Frontier {
     return of_second_ > 0 || (of_first_ > 0 && sides_.rbegin()->first >= floor);
   }
   std::pair<Position, unsigned> pop() {
-    const auto newest = sides_.extract(std::prev(sides_.end()));
-    count(newest.mapped(), -1);
-    return {newest.key(), newest.mapped()};
+    spare_ = sides_.extract(std::prev(sides_.end()));
+    count(spare_.mapped(), -1);
+    return {spare_.key(), spare_.mapped()};
   }
 
  private:
+  unsigned& place_of(Position commit) {
+    if (spare_.empty() || sides_.contains(commit)) return sides_[commit];
+    spare_.key() = commit;
+    spare_.mapped() = 0;
+    return sides_.insert(std::move(spare_)).position->second;
+  }
   void count(unsigned sides, int change) {
     if (sides == kFirst) of_first_ += change;
     if (sides == kSecond || sides == kBoth) of_second_ += change;
   }
 
   std::map<Position, unsigned> sides_;
+  /// The entry that was taken last, which the next commit uses again.
+  std::map<Position, unsigned>::node_type spare_;
   std::ptrdiff_t of_first_ = 0;
   std::ptrdiff_t of_second_ = 0;
 };
@@ -76,7 +84,8 @@ CommitGraph::CommitGraph(const history::Store& store, const manifest::Root& root
       memory_(store_) {}
 
 Result<const Commit*> CommitGraph::at(Position position) {
-  history::OutlinePointer& commit = commits_[position];
+  history::OutlinePointer& commit =
+      commits_[position.value / kRunPositions].at(position.value % kRunPositions);
   if (commit == nullptr) {
     BRAID_ASSIGN(commit, outlines_.at(position));
     BRAID_TRY(memory_.grow(commit->bytes));

@@ -4,11 +4,14 @@
 // Threads: one.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "txn/history/diff_candidates.h"
@@ -24,6 +27,14 @@ struct RowKey {
   TableId table;
   std::string id;
   friend auto operator<=>(const RowKey&, const RowKey&) = default;
+  /// These two compare it with an entry of history::ListedRows, without a copy of the id.
+  using Listed = std::pair<TableId, std::string>;
+  friend bool operator<(const RowKey& key, const Listed& row) {
+    return std::tie(key.table, key.id) < std::tie(row.first, row.second);
+  }
+  friend bool operator<(const Listed& row, const RowKey& key) {
+    return std::tie(row.first, row.second) < std::tie(key.table, key.id);
+  }
 };
 
 /// Position 0 stands for the empty graph before the first commit.
@@ -69,7 +80,9 @@ class CommitGraph {
   history::AncestryIndex index_;
   history::Outlines outlines_;
   std::uint64_t salt_;
-  std::unordered_map<Position, history::OutlinePointer> commits_;
+  /// Each entry has a run of positions, so that a long history needs few of them.
+  static constexpr std::size_t kRunPositions = 16;
+  std::unordered_map<std::uint64_t, std::array<history::OutlinePointer, kRunPositions>> commits_;
   history::Charge memory_;
 };
 

@@ -375,11 +375,10 @@ Result<std::vector<Track*>> History::find_written(const Commit& commit) {
   for (const TableId table : tables_) BRAID_TRY(versions_.check_ids(commit.catalog, table));
   std::vector<Track*> found;
   if (commit.rows && commit.catalog != commit.position) {
-    for (const auto& [table, id] : commit.rows->ids) {
-      const auto tracked = by_stored_id_.find({table, id});
+    for (const RowKey::Listed& row : commit.rows->ids) {
+      const auto tracked = by_stored_id_.find(row);
       if (tracked != by_stored_id_.end()) found.push_back(tracked->second);
     }
-    BRAID_TRY(memory_.grow((4 * sizeof(found)) + (found.size() * sizeof(void*))));
     return found;
   }
   IdsByTable written;
@@ -388,7 +387,7 @@ Result<std::vector<Track*>> History::find_written(const Commit& commit) {
   }
   BRAID_ASSIGN(const bool is_known, versions_.graph().add_written(commit, 0, written));
   for (auto& [table, ids] : written) {
-    auto at = by_stored_id_.lower_bound({table, {}});
+    auto at = by_stored_id_.lower_bound(RowKey{table, {}});
     while (at != by_stored_id_.end() && at->first.table == table) {
       BRAID_TRY(versions_.graph().store().step_row());
       if (is_known || table == kDeclarations) {
@@ -402,7 +401,6 @@ Result<std::vector<Track*>> History::find_written(const Commit& commit) {
       found.push_back(at++->second);
     }
   }
-  BRAID_TRY(memory_.grow((4 * sizeof(found)) + found.size() * sizeof(void*)));
   return found;
 }
 
@@ -429,26 +427,32 @@ Status History::find_steps() {
     BRAID_TRY(memory_.grow(found.size() * 2 * sizeof(Found)));
     std::ranges::move(found, std::back_inserter(row->findings));
   }
+  // Several merges can bring one commit. Its rows are kept unless its outline lists them.
   std::map<Position, std::vector<Track*>> written;
-  const auto add_step = [&](Position writer, Position step) -> Status {
-    if (!written.contains(writer)) {
-      BRAID_ASSIGN(const Commit* const commit, versions_.graph().at(writer));
-      BRAID_ASSIGN(written[writer], find_written(*commit));
-    }
-    for (Track* const row : written[writer]) {
+  const auto add_step = [&](const Commit& writer, Position step) -> Result<std::vector<Track*>> {
+    const auto known = written.find(writer.position);
+    BRAID_ASSIGN(std::vector<Track*> rows, known != written.end()
+                                               ? Result<std::vector<Track*>>(known->second)
+                                               : find_written(writer));
+    if (!writer.rows && written.emplace(writer.position, rows).second)
+      BRAID_TRY(memory_.grow((4 * sizeof(rows)) + (rows.size() * sizeof(void*))));
+    for (Track* const row : rows) {
       if (!row->steps.empty() && row->steps.back() == step) continue;
       row->steps.push_back(step);
       BRAID_TRY(memory_.grow(2 * sizeof(step)));
     }
-    return Unit{};
+    return rows;
   };
   for (const auto& [position, step] : scope_.window()) {
     if (!step.is_recomputed) continue;
     BRAID_TRY(check_joins(step));
-    BRAID_TRY(add_step(position, position));
-    for (const Position brought : step.brought) BRAID_TRY(add_step(brought, position));
+    BRAID_ASSIGN(const std::vector<Track*> own, add_step(*step.commit, position));
+    for (const Position brought : step.brought) {
+      BRAID_ASSIGN(const Commit* const commit, versions_.graph().at(brought));
+      BRAID_TRY(add_step(*commit, position));
+    }
     if (!step.is_skipped(kAfter) || step.is_toggled()) continue;
-    for (Track* const row : written[position]) row->has_earlier_undo = true;
+    for (Track* const row : own) row->has_earlier_undo = true;
   }
   return Unit{};
 }

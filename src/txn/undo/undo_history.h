@@ -86,7 +86,7 @@ class History {
   bool has_whole_rows_;
   std::map<RowKey, Track> tracks_;
   /// The tracks by all ids that their rows have had.
-  std::map<RowKey, Track*> by_stored_id_;
+  std::map<RowKey, Track*, std::less<>> by_stored_id_;
   std::set<TableId> tables_;
   std::map<Commits, Commits> bases_;
   /// By merge, the commits that only its first parent contains.

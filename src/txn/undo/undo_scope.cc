@@ -2,8 +2,10 @@
 #include "txn/undo/undo_scope.h"
 
 #include <algorithm>
+#include <queue>
 #include <ranges>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "storage/manifest/hidden_branch.h"
@@ -55,8 +57,14 @@ Result<Scope> Scope::of_undos(CommitGraph& graph, const Commits& heads, const Co
 }
 
 const Step* Scope::find(Position position) const {
-  const auto found = window_.find(position);
-  return found == window_.end() ? nullptr : &found->second;
+  if (window_.empty() || position < window_.front().first) return nullptr;
+  // It is at this place if no other record lies between the commits, and otherwise before it.
+  const std::size_t last =
+      std::min(position.value - window_.front().first.value, window_.size() - 1);
+  if (window_[last].first == position) return &window_[last].second;
+  const auto earlier = std::span(window_).first(last);
+  const auto found = std::ranges::lower_bound(earlier, position, {}, &Window::value_type::first);
+  return found == earlier.end() || found->first != position ? nullptr : &found->second;
 }
 
 /// Newest first.
@@ -202,12 +210,13 @@ bool Scope::toggles_findings() const {
 // An undo is newer than what it omits, so one pass from the head decides which are active.
 Status Scope::read_window(const Commits& heads, Position floor, const Commits& selected,
                           const Commits& ignored) {
-  std::set<Position> frontier(heads.begin(), heads.end());
-  while (!frontier.empty() && *frontier.rbegin() >= floor) {
-    const Position position = frontier.extract(std::prev(frontier.end())).value();
+  std::priority_queue<Position> frontier(heads.begin(), heads.end());
+  while (!frontier.empty() && frontier.top() >= floor) {
+    const Position position = frontier.top();
+    while (!frontier.empty() && frontier.top() == position) frontier.pop();
     BRAID_ASSIGN(const Commit* const commit, graph_->at(position));
     BRAID_TRY(memory_.grow(2 * sizeof(Step)));
-    Step& step = window_[position];
+    Step& step = window_.emplace_back(position, Step()).second;
     step.commit = commit;
     step.is_selected = std::ranges::binary_search(selected, position, std::greater());
     for (const Stage stage : {kBefore, kAfter}) {
@@ -221,8 +230,10 @@ Status Scope::read_window(const Commits& heads, Position floor, const Commits& s
         floor = std::min(floor, Position{span.after.value + 1});
       }
     }
-    frontier.insert({commit->parent, commit->source});
+    frontier.push(commit->parent);
+    if (commit->is_merge()) frontier.push(commit->source);
   }
+  std::ranges::reverse(window_);
   return Unit{};
 }
 
@@ -288,21 +299,24 @@ bool Scope::changes_nothing() const {
 Result<std::vector<table::Mark>> Scope::marks() const {
   std::vector<history::CommitSpan> spans;
   std::map<BranchIncarnation, std::size_t> open;
-  std::map<Position, IdleWrite> writes = idle_writes_;
-  for (const auto& [position, step] : window_) {
-    // A merge is repeated, whether or not a span has it.
-    if (!step.commit->is_merge()) writes[position] = {step.commit->branch, step.is_selected};
-  }
-  for (const auto& [position, write] : writes) {
-    const BranchIncarnation branch = write.branch;
+  const auto add = [&](Position position, const IdleWrite& write) {
     if (!write.is_selected) {
-      open.erase(branch);
-      continue;
+      open.erase(write.branch);
+      return;
     }
-    const auto [last, is_new] = open.try_emplace(branch, spans.size());
-    if (is_new) spans.push_back({branch, Position{position.value - 1}, position});
+    const auto [last, is_new] = open.try_emplace(write.branch, spans.size());
+    if (is_new) spans.push_back({write.branch, Position{position.value - 1}, position});
     spans[last->second].up_to = position;
+  };
+  auto idle = idle_writes_.begin();
+  for (const auto& [position, step] : window_) {
+    if (step.commit->is_merge()) continue;  // it is repeated, whether or not a span has it
+    for (; idle != idle_writes_.end() && idle->first <= position; ++idle) {
+      if (idle->first < position) add(idle->first, idle->second);
+    }
+    add(position, {step.commit->branch, step.is_selected});
   }
+  for (; idle != idle_writes_.end(); ++idle) add(idle->first, idle->second);
   if (spans.size() > kSpansMax) {
     return Error(ErrorCode::resource_limit,
                  "the commits to undo form too many separate runs for one commit")

@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "braid/merge.h"
@@ -65,6 +66,9 @@ struct Step {
   }
 };
 
+/// The steps by ascending position.
+using Window = std::vector<std::pair<Position, Step>>;
+
 /// A write that has found a row, or some of its values.
 struct Found {
   /// The write itself, or a merge that brought it.
@@ -93,7 +97,7 @@ class Scope {
 
   Position head() const { return head_; }
   /// Oldest first. Empty if the branch contains no commit that the request names.
-  const std::map<Position, Step>& window() const { return window_; }
+  const Window& window() const { return window_; }
   /// Null outside the window.
   const Step* find(Position position) const;
   BranchIncarnation branch() const { return branch_; }
@@ -136,7 +140,7 @@ class Scope {
   Undo::Kind kind_;
   const Commit* named_ = nullptr;
   std::optional<history::Reach> reach_;
-  std::map<Position, Step> window_;
+  Window window_;
   /// What the undos omit that are active in each stage.
   Stages<history::Omissions> omitted_;
   struct IdleWrite {

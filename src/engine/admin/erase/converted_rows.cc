@@ -30,7 +30,7 @@ Result<std::vector<ConversionWitness>> conversion_witnesses(const history::Store
   std::vector<ConversionWitness> all;
   for (const auto& [position, version] : root.catalogs->versions()) {
     if (!table::is_conversion(*version)) continue;
-    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, position));
+    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store, position));
     auto view = history::view_of(store, root, manifest::CommitRef{links.meta.id, position});
     if (view) {
       all.push_back({version.get(), *std::move(view), true});

@@ -61,7 +61,7 @@ Result<std::set<std::string>> schemaless_heads(const history::Store& store,
   for (const manifest::Branch* const branch : root.branches.list()) {
     history::Revision head = branch->head;
     if (const auto* const conversion = table::conversion_of(*root.catalogs->at(branch->catalog))) {
-      BRAID_ASSIGN(const auto links, history::links_at(store.log, conversion->position));
+      BRAID_ASSIGN(const auto links, history::links_at(store, conversion->position));
       head = links.first_parent();
     }
     if (head) heads.insert(head->id.to_string());

@@ -18,7 +18,7 @@ Result<std::optional<CommitView>> view_if_kept(const history::Store& store,
                                                const manifest::Root& root, Position commit) {
   history::Revision revision;
   if (commit != Position{}) {
-    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, commit));
+    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store, commit));
     revision = manifest::CommitRef{links.meta.id, commit};
   }
   Result<CommitView> view = history::view_of(store, root, revision);
@@ -38,7 +38,7 @@ class DeletionSearch {
     std::vector<Position> passed;
     for (Position at = up_to; at > after;) {
       BRAID_TRY(rules_.store.step_commit());
-      BRAID_ASSIGN(const history::CommitLinks links, history::links_at(rules_.store.log, at));
+      BRAID_ASSIGN(const history::CommitLinks links, history::links_at(rules_.store, at));
       passed.push_back(at);
       const bool may_delete =
           links.meta.catalog == at || has_rows(links.meta, &manifest::TableCounts::removed, types_);
@@ -83,11 +83,10 @@ class DeletionSearch {
   Status search_span(const CommitView& earlier, const CommitView& later, Position deletion) {
     std::vector<bool> has_lost_versions(types_.size());
     std::vector<Position> merged;
-    BRAID_ASSIGN(history::CommitLinks links,
-                 history::links_at(rules_.store.log, head_position(later)));
+    BRAID_ASSIGN(history::CommitLinks links, history::links_at(rules_.store, head_position(later)));
     while (parent_position(links) > head_position(earlier)) {
       BRAID_TRY(rules_.store.step_commit());
-      BRAID_ASSIGN(links, history::links_at(rules_.store.log, parent_position(links)));
+      BRAID_ASSIGN(links, history::links_at(rules_.store, parent_position(links)));
       for (std::size_t i = 0; i < types_.size(); ++i) {
         if (has_rows(links.meta, &manifest::TableCounts::updated, types_.subspan(i, 1)))
           has_lost_versions[i] = true;
@@ -223,7 +222,7 @@ Result<CommitView> kept_view(const history::Store& store, const manifest::Root& 
     BRAID_TRY(store.step_commit());
     BRAID_ASSIGN(auto view, view_if_kept(store, root, commit));
     if (view) return *std::move(view);
-    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, commit));
+    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store, commit));
     commit = parent_position(links);
   }
 }

@@ -23,6 +23,31 @@ Result<domain::StoredRequest> readable_request(const Permit& permit, const manif
   return stored;
 }
 
+Status visit_requests(const Permit& permit, const history::Store& store, const manifest::Root& root,
+                      const review::ListOptions& options,
+                      const std::function<Status(domain::StoredRequest&&)>& visit) {
+  const commit::DomainView entries = review_entries(root);
+  const bool is_indexed = options.state == review::State::kOpen;
+  std::vector<std::uint64_t> unfinished;
+  BRAID_ASSIGN(std::uint64_t left, domain::read_request_number(entries, domain::kLastRequestKey));
+  if (is_indexed) {
+    BRAID_ASSIGN(unfinished, domain::unfinished_requests(entries));
+    left = unfinished.size();
+  }
+  for (std::uint64_t found = 0; left > 0 && (options.limit == 0 || found < options.limit); --left) {
+    const std::uint64_t number = is_indexed ? unfinished[left - 1] : left;
+    if (options.before != 0 && number >= options.before) continue;
+    BRAID_TRY(store.step_commit());
+    auto stored = readable_request(permit, root, number);
+    if (!stored && stored.error().code() == ErrorCode::not_found) continue;
+    if (!stored) return stored.error();
+    if (options.state && domain::present_state(*stored, root.branches) != *options.state) continue;
+    BRAID_TRY(visit(*std::move(stored)));
+    ++found;
+  }
+  return Unit{};
+}
+
 Result<PresentRequest> present_request(const history::Store& store, const manifest::Root& root,
                                        domain::StoredRequest stored) {
   PresentRequest present{std::move(stored)};
@@ -37,7 +62,7 @@ Result<PresentRequest> present_request(const history::Store& store, const manife
     if (bases.size() == 1 && target.catalog == source.catalog) {
       present.base_catalog = target.catalog;
     } else if (!bases.empty()) {
-      BRAID_ASSIGN(const auto links, history::links_at(store.log, bases.front().position));
+      BRAID_ASSIGN(const auto links, history::links_at(store, bases.front().position));
       present.base_catalog = links.meta.catalog;
     }
     present.has_several_bases = bases.size() > 1;

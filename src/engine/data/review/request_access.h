@@ -22,6 +22,11 @@ commit::DomainView review_entries(const manifest::Root& root);
 Result<domain::StoredRequest> readable_request(const Permit& permit, const manifest::Root& root,
                                                std::uint64_t number);
 
+/// Visits the requests that the options select and the caller may read, newest first.
+Status visit_requests(const Permit& permit, const history::Store& store, const manifest::Root& root,
+                      const review::ListOptions& options,
+                      const std::function<Status(domain::StoredRequest&&)>& visit);
+
 struct PresentRequest {
   /// With its commit, its base, and the reviews counted.
   domain::StoredRequest request;

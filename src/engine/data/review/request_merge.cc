@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // review::check(), review::assess() and review::merge(), which assess a request in the same way.
 #include <algorithm>
+#include <map>
 #include <string>
-#include <type_traits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -199,21 +199,27 @@ struct ApprovedMerge {
 /// Assesses one request at one root, and uses the kept assessment where that is still valid.
 class Assessor {
  public:
-  /// Calls `work(assessor)` for a request that the caller may read.
-  template <class Work>
-  static auto run(const Graph& graph, std::uint64_t number, const Work& work) {
-    const Graph bulk = engine::Handles::for_bulk_work(graph);
-    const engine::Permit permit(bulk);
-    using Returned = std::invoke_result_t<Work, const Assessor&>;
-    return permit.run({need::any_branch()}, [&](engine::GraphCore& core) -> Returned {
-      BRAID_ASSIGN(auto root, core.root());
-      Assessor assessor(permit, core, std::move(root));
-      BRAID_TRY(assessor.read(number));
-      return work(assessor);
-    });
+  /// Each one has a budget of its own.
+  Assessor(const engine::Permit& permit, engine::GraphCore& core,
+           std::shared_ptr<const manifest::Root> root)
+      : permit_(permit),
+        core_(core),
+        kept_(core.slot<engine::Assessments>()),
+        root_(std::move(root)),
+        store_(history::proposed_by(history::with_budget(core.store(), permit.caller().get()),
+                                    permit.caller().get())) {}
+
+  /// Call it once, before the others.
+  Status read(domain::StoredRequest stored) {
+    BRAID_ASSIGN(present_, engine::assessed_request(permit_, store_, *root_, std::move(stored)));
+    if (!is_open()) return Unit{};
+    BRAID_ASSIGN(versions_,
+                 engine::AssessedVersions::of(store_, *root_, present_, permit_.caller().get()));
+    return Unit{};
   }
 
   bool is_open() const { return present_.request.state == State::kOpen; }
+  Request take_request() { return std::move(present_.request); }
 
   Result<Readiness> readiness(const CheckOptions& options) const {
     Readiness found;
@@ -253,24 +259,6 @@ class Assessor {
   }
 
  private:
-  Assessor(const engine::Permit& permit, engine::GraphCore& core,
-           std::shared_ptr<const manifest::Root> root)
-      : permit_(permit),
-        core_(core),
-        kept_(core.slot<engine::Assessments>()),
-        root_(std::move(root)),
-        store_(history::proposed_by(history::with_budget(core.store(), permit.caller().get()),
-                                    permit.caller().get())) {}
-
-  Status read(std::uint64_t number) {
-    BRAID_ASSIGN(auto stored, engine::readable_request(permit_, *root_, number));
-    BRAID_ASSIGN(present_, engine::assessed_request(permit_, store_, *root_, std::move(stored)));
-    if (!is_open()) return Unit{};
-    BRAID_ASSIGN(versions_,
-                 engine::AssessedVersions::of(store_, *root_, present_, permit_.caller().get()));
-    return Unit{};
-  }
-
   Result<std::shared_ptr<const engine::PlanVerdict>> plan_afresh(bool warns) const {
     BRAID_ASSIGN(const auto target, merge::head_view(store_, root_, present_.request.target));
     engine::PlanVerdict made{.warns = warns};
@@ -320,25 +308,58 @@ Status set_part(Result<Part> found, std::optional<Part>& part) {
   return found.error();
 }
 
+void summarise(const Readiness& found, Assessment& out) {
+  out.conflicts = found.plan.conflicts.size();
+  out.is_ready = found.blockers.empty();
+  if (found.checks.empty()) return;
+  const auto failed = std::ranges::find_if_not(found.checks, &CheckResult::passed);
+  out.checks = (failed == found.checks.end() ? found.checks.front() : *failed).outcome();
+}
+
 }  // namespace
 
 Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOptions& options) {
-  return Assessor::run(graph, number,
-                       [&](const Assessor& assessor) { return assessor.readiness(options); });
+  const Graph bulk = engine::Handles::for_bulk_work(graph);
+  const engine::Permit permit(bulk);
+  return permit.run({need::any_branch()}, [&](engine::GraphCore& core) -> Result<Readiness> {
+    BRAID_ASSIGN(const auto root, core.root());
+    BRAID_ASSIGN(auto stored, engine::readable_request(permit, *root, number));
+    Assessor assessor(permit, core, root);
+    BRAID_TRY(assessor.read(std::move(stored)));
+    return assessor.readiness(options);
+  });
 }
 
-Result<Assessment> assess(const Graph& graph, const Request& request) {
-  const auto work = [](const Assessor& assessor) -> Result<Assessment> {
-    Assessment made;
-    if (!assessor.is_open()) return made;
-    BRAID_TRY(set_part(assessor.size(), made.size));
-    BRAID_TRY(set_part(assessor.readiness({.warns = false}), made.readiness));
-    return made;
+Result<std::vector<Assessment>> assess(const Graph& graph, const ListOptions& options) {
+  constexpr std::uint64_t kListedBytes = 1024;  // an estimate
+  const Graph bulk = engine::Handles::for_bulk_work(graph);
+  const engine::Permit permit(bulk);
+  const auto work = [&](engine::GraphCore& core) -> Result<std::vector<Assessment>> {
+    BRAID_ASSIGN(const auto root, core.root());
+    const history::Store store = history::with_budget(core.store(), permit.caller().get());
+    std::map<std::string, std::optional<std::string>> authors;
+    std::vector<Assessment> all;
+    const auto add = [&](domain::StoredRequest&& stored) -> Status {
+      Assessor assessor(permit, core, root);
+      BRAID_TRY(assessor.read(std::move(stored)));
+      Assessment& made = all.emplace_back();
+      if (assessor.is_open()) {
+        BRAID_TRY(set_part(assessor.size(), made.size));
+        std::optional<Readiness> found;
+        BRAID_TRY(set_part(assessor.readiness({.warns = false}), found));
+        if (found) summarise(*found, made);
+      }
+      made.request = assessor.take_request();
+      Signature& author = made.request.opened;
+      const auto [name, is_new] = authors.try_emplace(author.principal);
+      if (is_new) name->second = store.names.find(author.principal);
+      author.actor = name->second;
+      return store.keep(kListedBytes);
+    };
+    BRAID_TRY(engine::visit_requests(permit, store, *root, options, add));
+    return all;
   };
-  std::optional<Assessment> made;
-  if (request.state == State::kOpen)
-    BRAID_TRY(set_part(Assessor::run(graph, request.number, work), made));
-  return std::move(made).value_or(Assessment());
+  return permit.run({need::any_branch()}, work);
 }
 
 Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& commit,

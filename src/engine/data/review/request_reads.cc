@@ -84,27 +84,13 @@ Result<std::vector<Request>> list(const Graph& graph, const ListOptions& options
   const engine::Permit permit(graph);
   const auto read = [&](const history::Store& store,
                         const auto& root) -> Result<std::vector<Request>> {
-    const commit::DomainView entries = engine::review_entries(*root);
-    const bool is_indexed = options.state == State::kOpen;
-    std::vector<std::uint64_t> unfinished;
-    BRAID_ASSIGN(std::uint64_t left, domain::read_request_number(entries, domain::kLastRequestKey));
-    if (is_indexed) {
-      BRAID_ASSIGN(unfinished, domain::unfinished_requests(entries));
-      left = unfinished.size();
-    }
     std::vector<Request> found;
-    for (; left > 0 && (options.limit == 0 || found.size() < options.limit); --left) {
-      const std::uint64_t number = is_indexed ? unfinished[left - 1] : left;
-      if (options.before != 0 && number >= options.before) continue;
-      BRAID_TRY(store.step_commit());
-      auto stored = engine::readable_request(permit, *root, number);
-      if (!stored && stored.error().code() == ErrorCode::not_found) continue;
-      BRAID_ASSIGN(domain::StoredRequest present, stored);
-      BRAID_TRY(domain::bring_up_to_date(present, entries, root->branches));
-      if (options.state && present.state != *options.state) continue;
-      BRAID_ASSIGN(Request shown, shown_request(permit, store, *root, *std::move(stored)));
+    const auto add = [&](domain::StoredRequest&& stored) -> Status {
+      BRAID_ASSIGN(Request shown, shown_request(permit, store, *root, std::move(stored)));
       found.push_back(std::move(shown));
-    }
+      return Unit{};
+    };
+    BRAID_TRY(engine::visit_requests(permit, store, *root, options, add));
     return found;
   };
   return engine::run_read(graph, {need::any_branch()}, read);

@@ -124,9 +124,8 @@ Status run_list(Call& call) {
   if (const std::string state = call.arguments().text(kState); state != "all")
     options.state = enum_named<review::State>(kStates, state);
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const auto requests, review::list(graph, options));
-  BRAID_ASSIGN(const QueryResult rows, request_rows(graph, requests));
-  return call.reply_rows(rows);
+  BRAID_ASSIGN(const auto requests, review::assess(graph, options));
+  return call.reply_rows(request_rows(requests));
 }
 
 Status run_show(Call& call) {

@@ -113,26 +113,42 @@ Status run_search(Call& call) {
   return call.reply_rows(*rows);
 }
 
-/// Statements that return numbers of rows with their type names.
-std::vector<std::string> counting_statements(const schema::Schema& types, bool of_edges) {
+/// The labels or edge types of a schemaless graph, or the types of a schema.
+Result<std::vector<std::string>> counted_names(const Snapshot& snapshot, bool of_edges,
+                                               const QueryOptions& options) {
+  const schema::Schema& types = engine::snapshot_schema(snapshot);
+  std::vector<std::string> names;
   if (types.is_schemaless()) {
+    const char* const text = of_edges ? "CALL db.relationshipTypes()" : "CALL db.labels()";
+    BRAID_ASSIGN(const QueryResult found, snapshot.query(text, {}, options));
+    for (const std::vector<Value>& row : found.rows) names.push_back(*row[0].as<std::string>());
+    std::ranges::sort(names);
+  } else if (of_edges) {
+    for (const auto& type : types.edge_types()) names.push_back(type.name);
+  } else {
+    for (const auto& type : types.node_types()) names.push_back(type.name);
+  }
+  // An edge type may have several tables.
+  names.erase(std::unique(names.begin(), names.end()), names.end());
+  return names;
+}
+
+/// Statements that return numbers of rows with their type names.
+std::vector<std::string> counting_statements(const std::vector<std::string>& names,
+                                             bool is_schemaless, bool of_edges) {
+  // For more names, one pass over all rows is quicker.
+  constexpr std::size_t kSinglyCountedMax = 64;
+  if (is_schemaless && names.size() > kSinglyCountedMax) {
     return {of_edges ? "MATCH ()-[r]->() RETURN count(*), type(r) AS name ORDER BY name"
                      : "MATCH (n) UNWIND labels(n) AS name RETURN count(*), name ORDER BY name"};
   }
   std::vector<std::string> out;
-  const auto add = [&](const std::string& pattern, const std::string& name) {
-    out.push_back(
-        fmt::format("MATCH {} WITH count(*) AS n RETURN n, {}", pattern, json::to_text(name)));
-  };
-  if (of_edges) {
-    for (const auto& type : types.edge_types())
-      add("()-[:" + base::in_backticks(type.name) + "]->()", type.name);
-  } else {
-    for (const auto& type : types.node_types())
-      add("(:" + base::in_backticks(type.name) + ")", type.name);
+  for (const std::string& name : names) {
+    const std::string label = base::in_backticks(name);
+    out.push_back(fmt::format("MATCH {} WITH count(*) AS n RETURN n, {}",
+                              of_edges ? "()-[:" + label + "]->()" : "(:" + label + ")",
+                              json::to_text(name)));
   }
-  // An edge type may have several tables.
-  out.erase(std::unique(out.begin(), out.end()), out.end());
   return out;
 }
 
@@ -298,8 +314,9 @@ Result<std::vector<RowCount>> count_rows(const Snapshot& snapshot) {
   options.language = Language::kCypher;
   std::vector<RowCount> counts;
   for (const bool is_edge : {false, true}) {
+    BRAID_ASSIGN(const auto names, counted_names(snapshot, is_edge, options));
     for (const std::string& text :
-         counting_statements(engine::snapshot_schema(snapshot), is_edge)) {
+         counting_statements(names, engine::snapshot_schema(snapshot).is_schemaless(), is_edge)) {
       BRAID_ASSIGN(const QueryResult found, snapshot.query(text, {}, options));
       for (const std::vector<Value>& row : found.rows)
         counts.push_back({is_edge ? "edge" : "node", *row[1].as<std::string>(), row[0]});

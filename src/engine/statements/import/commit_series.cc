@@ -112,7 +112,7 @@ Result<std::shared_ptr<const SnapshotCore>> CommitSeries::snapshot_at(const Rece
   history::Revision at = head->branch().head;
   while (at && at->position > marker.position) {
     BRAID_TRY(store.poll());
-    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, at->position));
+    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store, at->position));
     at = links.first_parent();
   }
   ReadAt past;

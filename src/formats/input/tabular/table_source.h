@@ -101,6 +101,9 @@ class Chunk {
   virtual std::string text_of(const Row& row) = 0;
   /// Returns to the first row, or returns false if it cannot. Chunks with text cells can.
   virtual bool rewind() { return false; }
+  /// A chunk with the same rows from the first one on, which another thread can read meanwhile.
+  /// Null if the format has none.
+  virtual std::unique_ptr<Chunk> twin() const { return nullptr; }
   /// The cells of a column, for all rows at once. Nothing unless the rows are numbered
   /// consecutively, none has a fault in this column, and its cells are kNull, kString or kValue.
   virtual std::optional<table::CellColumn> copy_column(std::size_t /*column*/) {

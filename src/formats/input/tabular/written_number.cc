@@ -69,6 +69,7 @@ bool loses_digits(std::string_view text, double number) { return float_loses_dig
 bool loses_digits(std::string_view text, float number) { return float_loses_digits(text, number); }
 
 std::optional<std::string> plain_number(std::string_view text, char decimal_mark) {
+  if (!text.empty() && base::is_letter(text.front())) return std::nullopt;
   std::string out;
   if (!base::take_prefix(text, "+") &&
       (base::take_prefix(text, "-") || base::take_prefix(text, "\u2212")))

@@ -7,15 +7,19 @@
 
 namespace braid::domain {
 
+review::State present_state(const StoredRequest& request, const manifest::BranchMap& branches) {
+  const bool has_branches = branches.find(request.source_branch) != nullptr &&
+                            branches.find(request.target_branch) != nullptr;
+  return request.state == review::State::kOpen && !has_branches ? review::State::kClosed
+                                                                : request.state;
+}
+
 Result<std::optional<review::Protection>> bring_up_to_date(StoredRequest& request,
                                                            const commit::DomainView& view,
                                                            const manifest::BranchMap& branches) {
+  request.state = present_state(request, branches);
   if (request.state != review::State::kOpen) return std::optional<review::Protection>();
   const manifest::Branch* const source = branches.find(request.source_branch);
-  if (source == nullptr || branches.find(request.target_branch) == nullptr) {
-    request.state = review::State::kClosed;
-    return std::optional<review::Protection>();
-  }
   if (source->head) request.commit = source->head->id;
   BRAID_ASSIGN(auto protection, read_protection(view, request.target_branch));
   if (!protection) return protection;

@@ -11,6 +11,8 @@
 
 namespace braid::domain {
 
+/// A request is closed once one of its branches is deleted.
+review::State present_state(const StoredRequest& request, const manifest::BranchMap& branches);
 /// Gives an open request the head of its source and the requirements of its target, or closes it if
 /// a branch is gone. Returns the protection of the target.
 Result<std::optional<review::Protection>> bring_up_to_date(StoredRequest& request,

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "storage/table/label_counts.h"
 #include "storage/table/large_values.h"
 #include "txn/maintenance/verify/verify_heads.h"
 
@@ -249,6 +250,8 @@ Status VerifiedRows::read_fragment(const table::Pin& pin, const Scope& scope,
     BRAID_TRY(change_row({kind, row.previous, std::move(row.row)}, scope, cursor.ordinal()));
     BRAID_TRY(cursor.next());
   }
+  if (pin.summary.label_bits != 0 && fragment->label_counts() != nullptr)
+    summary.label_bits = fragment->label_counts()->bits();
   if (summary != pin.summary) {  // T10
     note_(Error(ErrorCode::corrupt, "a pin says other rows of a fragment than these are")
               .with("position", scope.lineage.front().position.value)

@@ -89,6 +89,9 @@ class CsvChunk final : public Chunk {
     splitter_ = Splitter(text_, file_.layout.dialect, file_.keeps_spaces);
     return true;
   }
+  std::unique_ptr<Chunk> twin() const override {
+    return std::make_unique<CsvChunk>(file_, text_, line_, byte_);
+  }
 
   Result<bool> next(Row& row) override {
     if (splitter_.offset() == 0) is_utf8_ = simdjson::validate_utf8(text_.data(), text_.size());

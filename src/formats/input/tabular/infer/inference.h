@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/env/crew.h"
 #include "braid/infer.h"
 #include "formats/input/tabular/infer/value_set.h"
 #include "formats/input/tabular/mapping/planned_input.h"
@@ -48,6 +49,8 @@ struct Context {
   std::function<Status(const BadRow&)> bad_row = {};
   /// False if the load would refuse to skip bad rows, so that no message should suggest it.
   bool may_skip_rows = true;
+  /// With a second thread, the types of columns are found beside their keys.
+  env::Crew crew = {};
 };
 
 /// As infer_schema().

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds the rows of one table to a survey.
 #include <algorithm>
+#include <array>
 #include <span>
 #include <unordered_set>
 
@@ -8,32 +9,20 @@
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/exported_columns.h"
+#include "formats/input/tabular/infer/cell_profiles.h"
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/infer/stored_columns.h"
 #include "formats/input/tabular/mapping/cells.h"
-#include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/header_index.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_ids.h"
 #include "formats/input/tabular/row_mapper.h"
 #include "formats/input/tabular/written_number.h"
-#include "formats/input/written_time.h"
 
 namespace braid::tabular::infer {
 namespace {
-
-/// True also for a missing value. Text such as 12-10-31 is more often a code.
-bool may_be_written_time(const Cell& cell) {
-  if (cell.kind == Cell::Kind::kValue) return false;
-  const std::string_view text = base::trim_blanks(cell.text);
-  if (text.empty() || is_missing_word(text)) return true;
-  if (text.find_first_of("-/. ") == std::string_view::npos) return false;
-  const auto time = load::split_time(text);
-  return time && (!time->has_short_year || time->local_separator == '/') &&
-         std::min(time->day, time->month) <= 12 && std::max(time->day, time->month) <= 31;
-}
 
 void stop_tracking(ColumnSurvey& column) {
   column.is_tracked = false;
@@ -72,23 +61,15 @@ class InputSurveyor {
     }
     if (!table_.is_opaque && (header_.fields.empty() || chunk.is_json()))
       BRAID_TRY(read_header(chunk));
-    for (;;) {
-      BRAID_ASSIGN(const bool has_row, chunk.next(row_));
-      if (!has_row) break;
-      if (row_.fault && !skips_bad_rows_ && !table_.is_opaque) {
-        return row_.fault->with(
-            "note", survey_.context.may_skip_rows
-                        ? "<rejects> loads the other rows"_refs
-                        : "correct the row; <dry_run> with <rejects> collects all bad rows"_refs);
-      }
-      if (row_.fault && survey_.context.bad_row)
-        BRAID_TRY(survey_.context.bad_row(
-            {*row_.fault, table_.source, chunk.text_of(row_), source.header()}));
-      if (row_.fault || header_.skips(row_)) continue;
-      ++table_.rows;
-      if (table_.is_opaque) continue;
-      if (const Status added = add_row(); !added) return added.error().with("line", row_.line);
-    }
+    const std::unique_ptr<Chunk> twin = can_profile_apart() ? chunk.twin() : nullptr;
+    is_profiled_apart_ = twin != nullptr;
+    const bool is_edge = twin != nullptr && target_->type->is_edge;
+    std::array<Status, 2> done{Unit{}, Unit{}};
+    survey_.context.crew.run(twin != nullptr ? 2 : 1, [&](std::size_t task) {
+      done.at(task) = task == 0 ? add_rows(chunk, source)
+                                : profile_rows(*twin, header_, is_edge, target_->columns);
+    });
+    for (const Status& each : done) BRAID_TRY(each);
     for (const auto& [name, target] : targets_) {
       for (ColumnSurvey* column : target.columns) {
         if (column == nullptr || column->values.has_only_integers()) continue;
@@ -115,6 +96,40 @@ class InputSurveyor {
     std::size_t next_position = 0;
     std::optional<StoredColumns> stored;
   };
+
+  /// Whether all rows go to the same columns, and add_rows() calls nothing of the caller's.
+  bool can_profile_apart() const {
+    if (table_.is_opaque || target_ == nullptr || header_.has_row_types() ||
+        (skips_bad_rows_ && survey_.context.bad_row))
+      return false;
+    for (std::size_t i = 0; i < header_.fields.size(); ++i) {
+      if (header_.fields[i].holds_property(target_->type->is_edge) &&
+          target_->columns[i] == nullptr)
+        return false;
+    }
+    return table_.rows > 0;  // a small file needs no second thread
+  }
+
+  Status add_rows(Chunk& chunk, const TableSource& source) {
+    for (;;) {
+      BRAID_ASSIGN(const bool has_row, chunk.next(row_));
+      if (!has_row) break;
+      if (row_.fault && !skips_bad_rows_ && !table_.is_opaque) {
+        return row_.fault->with(
+            "note", survey_.context.may_skip_rows
+                        ? "<rejects> loads the other rows"_refs
+                        : "correct the row; <dry_run> with <rejects> collects all bad rows"_refs);
+      }
+      if (row_.fault && survey_.context.bad_row)
+        BRAID_TRY(survey_.context.bad_row(
+            {*row_.fault, table_.source, chunk.text_of(row_), source.header()}));
+      if (row_.fault || header_.skips(row_)) continue;
+      ++table_.rows;
+      if (table_.is_opaque) continue;
+      if (const Status added = add_row(); !added) return added.error().with("line", row_.line);
+    }
+    return Unit{};
+  }
 
   bool is_node_name(std::span<const std::string> words) const {
     const std::string name = join_words(words);
@@ -250,6 +265,7 @@ class InputSurveyor {
   Status read_header(Chunk& chunk) {
     BRAID_ASSIGN(header_, TableHeader::of(chunk, options_, warnings_));
     targets_.clear();
+    repeated_names_.reset();
     target_ = nullptr;
     if (header_.is_schemaless_export() ||
         (survey_.is_schemaless && find_exported_columns(*columns_))) {
@@ -458,6 +474,9 @@ class InputSurveyor {
       survey_.is_schemaless = table_.is_opaque = true;
       return Unit{};
     }
+    if (repeated_names_ && repeated_names_->first == is_edge && repeated_names_->second == names_)
+      return Unit{};
+    repeated_names_.emplace(is_edge, names_);
     if (names_.empty() || is_forced_) {
       BRAID_TRY(select(name_, is_edge, options_.type.empty()));
       std::erase_if(names_,
@@ -473,6 +492,7 @@ class InputSurveyor {
       }
     }
     if (is_edge || names_.empty()) return Unit{};
+    repeated_names_.reset();
     if (table_.further_labels.size() < kTypesMax)
       table_.further_labels.insert(names_.begin(), names_.end());
     ++target_->type->labelled_rows;
@@ -508,12 +528,8 @@ class InputSurveyor {
       if (target_->columns[i] == nullptr && (!is_null || header_.is_json)) BRAID_TRY(bind(i));
       if (is_null) continue;
       ColumnSurvey& column = *target_->columns[i];
-      column.profile.add(cell, header_.fields[i], (*columns_)[i], row_.line);
-      if (column.has_only_written_times && !may_be_written_time(cell))
-        column.has_only_written_times = false;
-      if (column.guessed != nullptr && column.misfit.empty() &&
-          needs_wider_type(cell, header_.fields[i], (*columns_)[i], column.guessed->type))
-        column.misfit = '"' + excerpt_of(cell_text(cell, buffer_)) + '"';
+      if (!is_profiled_apart_)
+        profile_cell(cell, header_.fields[i], (*columns_)[i], row_.line, column);
       if (column.is_tracked && has_fraction(cell)) {
         stop_tracking(column);
         column.elements = {};
@@ -560,11 +576,15 @@ class InputSurveyor {
   std::string name_;
   bool is_forced_ = false;
   bool is_export_ = false;
+  /// profile_rows() has the cells of the current chunk.
+  bool is_profiled_apart_ = false;
   std::array<std::string, 2> stated_;
   std::map<std::pair<bool, std::string>, Target> targets_;
   Target* target_ = nullptr;
   Row row_;
   std::vector<std::string> names_;
+  /// The names of the last row that had only its type's, and whether that was an edge.
+  std::optional<std::pair<bool, std::vector<std::string>>> repeated_names_;
   std::string buffer_;
   std::vector<std::uint64_t> hashes_;
   std::string first_value_;

@@ -69,6 +69,12 @@ struct ColumnSurvey {
   std::string file;
   /// How an option names the column, by the index of each table that has it.
   std::map<std::size_t, std::string> spellings;
+  /// Every value so far is the text of a date or a time.
+  bool has_only_written_times = true;
+  /// The stored property, if its type is a guess, and the first value that does not fit it.
+  const schema::Property* guessed = nullptr;
+  std::string misfit;
+  /// One thread may write it and the members above, while another writes those below.
   ColumnProfile profile;
   /// Only of a column that may be a key, or refer to one.
   ValueSet values;
@@ -84,8 +90,6 @@ struct ColumnSurvey {
   std::uint64_t last_row = 0;
   /// The rows in which it repeats the value of the first column.
   std::uint64_t copies = 0;
-  /// Every value so far is the text of a date or a time.
-  bool has_only_written_times = true;
   /// False for an endpoint or a row's id.
   bool is_property = true;
   /// Set by write_schema(): its name there.
@@ -101,9 +105,6 @@ struct ColumnSurvey {
   bool is_new = false;
   /// An export of the graph has it as text.
   bool is_exported = false;
-  /// The stored property, if its type is a guess, and the first value that does not fit it.
-  const schema::Property* guessed = nullptr;
-  std::string misfit;
 
   bool is_text() const { return profile.type() == columnar::PropertyType(); }
   /// As in a frame whose reader has not parsed its dates.

@@ -155,7 +155,13 @@ bool looks_like_number(std::string_view text) {
     text.remove_prefix(1);
   }
   if (is_one_of(text, {"0", "inf", "Inf", "Infinity"})) return true;
+  if (text.empty() || base::is_letter(text.front())) return false;
   if (candidate::is_short_exponent(text)) return true;
+  if (const std::size_t point = text.find('.');
+      text.size() <= kFloatDigitsMax && point != std::string_view::npos &&
+      is_plain_integer(text.substr(0, point)) && base::is_digits(text.substr(point + 1)) &&
+      text.front() != '-')
+    return true;
   // Without a decimal comma, groups that spaces separate are more likely a telephone number.
   const std::string_view allowed = text.find(',') == std::string_view::npos
                                        ? "0123456789.eE+-"
