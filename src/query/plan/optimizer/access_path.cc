@@ -24,6 +24,8 @@ constexpr double kIndexedFractionMax = 0.3;
 constexpr double kLookedUpLabelRowsMax = 256;
 /// For a range in an automatic index. Its entries include those of other labels.
 constexpr double kRowsScannedPerEntry = 50;
+/// A label with fewer rows is sorted in the time that opening an index takes.
+constexpr double kOrderedLabelRowsMin = 8192;
 constexpr double kAssumedListSize = 8;
 
 struct Bound {
@@ -192,11 +194,14 @@ class AccessChooser {
         (lookup.prefix ? 0.05 : 1) * (lookup.low ? 0.25 : 1) * (lookup.high ? 0.25 : 1);
     // An automatic index has no entry for a row without the property.
     const bool has_all_rows = next.is_not_null || !context_.schema.is_schemaless();
-    if (order_ != nullptr && !order_->ranking && order_->property == property && has_all_rows) {
-      lookup.is_ordered = true;
-      lookup.descending = order_->descending;
-      lookup.nulls_first = order_->nulls_first;
-    }
+    if (order_ != nullptr && !order_->ranking && order_->property == property && has_all_rows)
+      set_order(lookup);
+  }
+
+  void set_order(IndexLookup& lookup) const {
+    lookup.is_ordered = true;
+    lookup.descending = order_->descending;
+    lookup.nulls_first = order_->nulls_first;
   }
 
   double rows_per_value(std::span<const std::string> properties) const {
@@ -313,11 +318,31 @@ class AccessChooser {
     const bool is_rare =
         table_rows_ <=
         std::min(kLookedUpLabelRowsMax, context_.statistics.rows(table_) * kIndexedFractionMax);
-    if (!is_rare && context_.statistics.has_counts()) return;
+    const bool is_ordered = !is_rare && is_order_of_label_cheaper();
+    if (!is_rare && !is_ordered && context_.statistics.has_counts()) return;
     Candidate candidate{{.slot = slot_, .table = table_, .by = IndexLookup::By::label},
                         table_rows_};
     candidate.lookup.equal.push_back(algebra::literal(datum::Datum::string(labels_[0][0])));
+    if (is_ordered) {
+      candidate.lookup.properties = {order_->property};
+      set_order(candidate.lookup);
+    }
     offer(std::move(candidate));
+  }
+
+  /// Whether the result needs few entries of the index. It needs many if a condition rejects rows,
+  /// if values tie, or if other labels share the property. A node without a value costs a scan.
+  bool is_order_of_label_cheaper() const {
+    if (order_ == nullptr || order_->ranking != nullptr || !pattern_.conditions.empty() ||
+        !pattern_.edges.empty() || table_rows_ < kOrderedLabelRowsMin ||
+        order_->rows * kRowsScannedPerEntry > table_rows_)
+      return false;
+    const auto values = values_passing(table_, labels_, order_->property, context_);
+    if (!values || values->null_fraction > 0 || values->distinct < kRowsScannedPerEntry)
+      return false;
+    const IndexLookup all{
+        .table = table_, .by = IndexLookup::By::properties, .properties = {order_->property}};
+    return context_.statistics.rows_found(all) < 1.125 * table_rows_;
   }
 
   static bool is_point(const Candidate& candidate) {

@@ -50,6 +50,12 @@ algebra::Project take_late_bindings(std::span<Operator> before) {
   return late;
 }
 
+double literal_rows(const std::optional<Expression>& rows) {
+  const bool is_known =
+      rows && rows->kind == Expression::Kind::literal && rows->value.is(datum::Type::integer);
+  return is_known ? static_cast<double>(rows->value.bits()) : 0;
+}
+
 }  // namespace
 
 void project_after_limits(Relation& relation) {
@@ -115,9 +121,10 @@ std::optional<TopRows> find_top_rows(const Relation& relation) {
                        : value->kind == Expression::Kind::vector_distance && !key.nulls_first;
     if (value->kind != Expression::Kind::property && !is_ranking) break;
     if (value->operands[0].kind != Expression::Kind::slot) break;
-    return TopRows{{value->operands[0].slot, value->names[0], key.descending, key.nulls_first,
-                    is_ranking ? value : nullptr},
-                   at};
+    return TopRows{
+        {value->operands[0].slot, value->names[0], key.descending, key.nulls_first,
+         is_ranking ? value : nullptr, literal_rows(limit->offset) + literal_rows(limit->count)},
+        at};
   }
   return std::nullopt;
 }

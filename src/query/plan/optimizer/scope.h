@@ -95,6 +95,8 @@ struct WantedOrder {
   bool nulls_first = false;
   /// If set, the order is by this score or distance of the property.
   const Expression* ranking = nullptr;
+  /// The rows that the limit skips and keeps, as far as literals give them.
+  double rows = 0;
 };
 
 /// What the rest of the statement asks of a pattern.

@@ -9,6 +9,7 @@
 #include "query/runtime/join_table.h"
 #include "query/runtime/pipeline.h"
 #include "query/runtime/planning.h"
+#include "query/runtime/stages/ordered_label.h"
 
 namespace braid::runtime {
 namespace {
@@ -215,8 +216,10 @@ class LookupStage final : public RowExpander {
 }  // namespace
 
 StagePointer make_lookup(Context& context, const Operator& op) {
-  if (algebra::as<algebra::IndexLookup>(op)->by >= algebra::IndexLookup::By::text)
-    return make_search(context, op);
+  const algebra::IndexLookup& lookup = *algebra::as<algebra::IndexLookup>(op);
+  if (lookup.by >= algebra::IndexLookup::By::text) return make_search(context, op);
+  if (lookup.by == algebra::IndexLookup::By::label && lookup.is_ordered)
+    return make_ordered_label(context, op);
   return std::make_unique<LookupStage>(context, op);
 }
 
