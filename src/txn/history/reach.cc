@@ -25,6 +25,18 @@ Result<Position> caught_up(const AncestryIndex& index, const std::vector<CommitS
   return newest;
 }
 
+/// Whether the spans have the writes of other branches only through main.
+Result<bool> merges_only_on_main(const AncestryIndex& index, const std::vector<CommitSpan>& spans) {
+  for (const CommitSpan& span : spans) {
+    if (span.branch == manifest::kMainIncarnation) continue;
+    for (const auto kind : {table::MarkKind::kBrought, table::MarkKind::kCaughtUp}) {
+      BRAID_ASSIGN(const bool has_any, index.has_marks(kind, {}, span.branch));
+      if (has_any) return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 void Omissions::add(CommitSpan span) {
@@ -147,12 +159,21 @@ Status Reach::visit_footprints(const Reach* other, Position after,
   for (CommitSpan span : *own) {
     BRAID_ASSIGN(span.after, shared(span.branch));
     span.after = std::max(span.after, after);
+    // A merge repeats only the writes that its target lacked. A fork of an earlier version of main
+    // lacks them too, unless they are its own or it has merged something.
+    bool lacks_foreign = false;
+    if (other != nullptr && span.branch == manifest::kMainIncarnation && span.after < span.up_to) {
+      BRAID_ASSIGN(lacks_foreign, merges_only_on_main(*index_, other->spans_));
+    }
     while (span.after < span.up_to) {
       BRAID_ASSIGN(auto found, index_->marks(table::MarkKind::kFootprint, {}, 0, span,
                                              kFootprintRecordsAtOnce));
       span.up_to = found.empty() ? span.after : Position{found.back().place.position.value - 1};
       for (table::Mark& mark : found) {
-        BRAID_ASSIGN(const Position known, shared(mark.origin.branch));
+        const BranchIncarnation origin = mark.origin.branch;
+        const bool is_lacking = lacks_foreign && origin != span.branch &&
+                                std::ranges::count(other->steps_, origin, &Step::branch) == 0;
+        BRAID_ASSIGN(const Position known, is_lacking ? Position{} : shared(origin));
         if (known < mark.origin.position) BRAID_TRY(visit(std::move(mark)));
       }
     }
