@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures blame as the history around a row grows, beside `log --node`, which reads every commit.
+"""Measures blame as the history around a row grows, beside `log --node`.
 
     PYTHONPATH=build/release/python python3 bench/blame.py
 

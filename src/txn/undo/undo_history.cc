@@ -435,7 +435,7 @@ Status History::find_steps() {
                                                ? Result<std::vector<Track*>>(known->second)
                                                : find_written(writer));
     if (!writer.rows && written.emplace(writer.position, rows).second)
-      BRAID_TRY(memory_.grow((4 * sizeof(rows)) + (rows.size() * sizeof(void*))));
+      BRAID_TRY(memory_.grow((4 * sizeof(std::vector<Track*>)) + (rows.size() * sizeof(void*))));
     for (Track* const row : rows) {
       if (!row->steps.empty() && row->steps.back() == step) continue;
       row->steps.push_back(step);

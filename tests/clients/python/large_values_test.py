@@ -145,6 +145,16 @@ class Storage(Case):
         self.assertEqual(self.rows(), [doc(key) | {"rank": 2} for key in range(20)])
         self.verify()
 
+    def test_is_null_tells_large_values_from_missing_ones(self):
+        self.create([doc(key) | ({"text": None, "vector": None} if key % 500 == 7 else {})
+                     for key in range(1500)])
+        self.clean()
+        self.graph.execute("MATCH (d:Doc {key: 3}) SET d.text = null, d.vector = null")
+        self.graph.execute("MATCH (d:Doc {key: 4}) SET d.rank = 1")
+        for name in ("text", "vector"):
+            found = self.graph.query(f"MATCH (d:Doc) WHERE d.{name} IS NULL RETURN d.key")
+            self.assertEqual(sorted(row[0] for row in found), [3, 7, 507, 1007])
+
     def test_a_damaged_value_file_is_an_error_that_names_it(self):
         self.create([doc(key) for key in range(20)])
         self.clean()

@@ -301,11 +301,13 @@ class Assessor {
 /// Keeps the value of one part of an assessment. Only damage and a cancellation are errors.
 template <class Part>
 Status set_part(Result<Part> found, std::optional<Part>& part) {
-  if (found) part = *std::move(found);
-  if (found ||
-      (found.error().kind() != ErrorKind::kCorrupt && found.error().code() != ErrorCode::cancelled))
-    return Unit{};
-  return found.error();
+  if (found) {
+    part = *std::move(found);
+  } else if (found.error().kind() == ErrorKind::kCorrupt ||
+             found.error().code() == ErrorCode::cancelled) {
+    return found.error();
+  }
+  return Unit{};
 }
 
 void summarise(const Readiness& found, Assessment& out) {

@@ -35,6 +35,19 @@ const void* numbers_of(const columnar::arrow::Array& array) {
   return out;
 }
 
+/// True only if a fragment has a value for the property. It reads no value file.
+Result<bool> has_reference(TableReader& table, Element element,
+                           std::optional<std::size_t> property) {
+  if (!property) return false;
+  BRAID_ASSIGN(const StoredRow row, table.row(element));
+  if (row.image != nullptr || !row.block->source->has_references(row.block->batch, *property))
+    return false;
+  BRAID_ASSIGN(const columnar::DocumentView view,
+               row.block->source->document_at({row.block->batch, row.offset}, *property,
+                                              table::Reading::kReferences));
+  return view.kind != columnar::DocumentView::Kind::kNull;
+}
+
 }  // namespace
 
 PropertyReader::PropertyReader(GraphView& graph, std::string_view name, Element sample)
@@ -213,6 +226,13 @@ Result<std::optional<Column>> PropertyReader::read_presence(const Column& elemen
   };
   BRAID_ASSIGN(const Selection others, visit(elements, take_from));
   for (const std::uint32_t at : others) {
+    nulls[at] = 0;
+    if (!elements.is_null(at)) {
+      TableReader& table = graph_.table_of(elements.bits()[at]);
+      BRAID_ASSIGN(const bool is_large,
+                   has_reference(table, elements.bits()[at], position_in(table)));
+      if (is_large) continue;
+    }
     BRAID_ASSIGN(const Datum value, read_one(elements, at));
     nulls[at] = value.is_null() ? 1 : 0;
   }
@@ -221,7 +241,8 @@ Result<std::optional<Column>> PropertyReader::read_presence(const Column& elemen
 
 Result<std::optional<Column>> PropertyReader::read(const Column& elements, Wanted wanted) {
   using columnar::ScalarKind;
-  if (!kind_ && wanted == Wanted::kPresence) return read_presence(elements);
+  if (wanted == Wanted::kPresence && (!kind_ || kind_ == ScalarKind::string))
+    return read_presence(elements);
   switch (kind_.value_or(ScalarKind::json)) {
     case ScalarKind::boolean: return read_packed<bool>(elements, Type::boolean);
     case ScalarKind::i32: return read_packed<std::int32_t>(elements, Type::integer);

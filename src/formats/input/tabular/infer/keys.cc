@@ -194,4 +194,17 @@ std::vector<Match> matching_keys(const Survey& survey, const TypeSurvey& edge,
   return found;
 }
 
+void stop_tracking(ColumnSurvey& column) {
+  column.is_tracked = false;
+  column.values = {};
+}
+
+void stop_tracking_floats(ColumnSurvey& column) {
+  if (column.values.has_only_integers()) return;
+  const columnar::PropertyType held = column.profile.type();
+  if (held.kind == columnar::ScalarKind::f64 ||
+      (held.kind == columnar::ScalarKind::f32 && held.shape == columnar::Shape::scalar))
+    stop_tracking(column);
+}
+
 }  // namespace braid::tabular::infer

@@ -56,4 +56,9 @@ std::vector<Match> matching_keys(const Survey& survey, const TypeSurvey& edge,
 std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type,
                                        bool is_for_edges = false);
 
+/// Forgets the values of a column that can be no key.
+void stop_tracking(ColumnSurvey& column);
+/// Does so if the column has floats that are not all whole.
+void stop_tracking_floats(ColumnSurvey& column);
+
 }  // namespace braid::tabular::infer

@@ -24,11 +24,6 @@
 namespace braid::tabular::infer {
 namespace {
 
-void stop_tracking(ColumnSurvey& column) {
-  column.is_tracked = false;
-  column.values = {};
-}
-
 /// Reads the rows of the last table into the survey.
 class InputSurveyor {
  public:
@@ -72,11 +67,7 @@ class InputSurveyor {
     for (const Status& each : done) BRAID_TRY(each);
     for (const auto& [name, target] : targets_) {
       for (ColumnSurvey* column : target.columns) {
-        if (column == nullptr || column->values.has_only_integers()) continue;
-        const columnar::PropertyType held = column->profile.type();
-        if (held.kind == columnar::ScalarKind::f64 ||
-            (held.kind == columnar::ScalarKind::f32 && held.shape == columnar::Shape::scalar))
-          stop_tracking(*column);
+        if (column != nullptr) stop_tracking_floats(*column);
       }
     }
     return Unit{};
