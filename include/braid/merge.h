@@ -102,7 +102,8 @@ struct CombinedProperty {
   std::string type;
   bool is_edge = false;
   std::string property = {};
-  /// "greatest", "least", "union" or "sum".
+  /// "greatest", "least", "union", "sum" or "edits". With "key", the rows were joined by these
+  /// properties, and an example has the ids of both rows.
   std::string rule = {};
   std::uint64_t rows = 0;
   /// The first five.
@@ -124,6 +125,8 @@ struct RowPairs {
   std::vector<RowPair> first = {};
   /// False if the search has stopped at a limit.
   bool is_complete = true;
+  /// The statements that declare the keys by which a merge would join the listed rows.
+  std::vector<std::string> suggested_keys = {};
 };
 
 /// `branch` is the target.

@@ -28,6 +28,8 @@ struct Proposal {
   std::string target = "main";
   std::string title = {};
   std::string description = {};
+  /// No condition of the target's protection lets its queue merge the request.
+  bool needs_approval = false;
 };
 
 struct ReviewReceipt {
@@ -134,7 +136,10 @@ struct ProtectionChange {
   /// Each replaces the check of its name, or is added.
   std::vector<Check> checks = {};
   std::optional<bool> needs_independent = {};
+  /// The names of checks or conditions.
   std::vector<std::string> dropped_checks = {};
+  /// As `checks`. No condition has the name of a check.
+  std::vector<Check> conditions = {};
 
   /// `before` is null for a branch without protection.
   Protection applied_to(const Protection* before) const;
@@ -148,5 +153,13 @@ Result<Receipt> protect(Graph& graph, const ProtectionChange& change,
 Result<Receipt> unprotect(Graph& graph, std::string_view branch, const WriteOptions& options = {});
 /// Of the branches that the caller may read, by name. Under row rules, the queries are empty.
 Result<std::vector<Protection>> protections(const Graph& graph);
+
+/// Decides the submitted requests, oldest first, with the authority of their targets' protections.
+/// Each function that submits a request calls it, so a program needs it only after a crash or when
+/// a hold has ended. After an error, the remaining requests stay in the queue.
+Status advance_queue(const Graph& graph);
+/// Creates the branch from main unless it exists. From then on, it takes the merge of each of its
+/// requests, unless it has moved meanwhile. It needs `branch_create`.
+Status make_home_branch(Graph& graph, std::string_view branch, std::string_view actor);
 
 }  // namespace braid::review

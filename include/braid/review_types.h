@@ -31,6 +31,15 @@ inline constexpr std::size_t kChecksMax = 64;
 inline constexpr std::uint64_t kCheckTimeMsMax = 60'000;
 inline constexpr std::size_t kCheckRowsReported = 20;
 inline constexpr std::size_t kCommitsReported = 250;
+/// For so long, a request whose conflicts are being resolved holds its rows.
+inline constexpr std::int64_t kHoldMs = std::int64_t{15} * 60'000;
+
+/// The condition that has no query.
+inline constexpr const char* kAdditions = "additions";
+/// Request::allowed_by if no condition was needed.
+inline constexpr const char* kApprovals = "approvals";
+/// The actor of what the merge queue writes.
+inline constexpr const char* kQueueActor = "merge-queue";
 
 /// The numbers of both enumerations are stored.
 enum class State : std::uint8_t { kOpen = 0, kMerged = 1, kClosed = 2 };
@@ -43,6 +52,21 @@ constexpr std::string_view name_of(State state) {
 }
 constexpr std::string_view name_of(Verdict verdict) {
   return kVerdictNames[static_cast<std::size_t>(verdict)];
+}
+
+/// What the merge queue has done with the head of a request's source. The numbers are stored.
+enum class QueueState : std::uint8_t {
+  kNone = 0,
+  /// It has not decided yet.
+  kWaiting = 1,
+  /// It has left the request to a person.
+  kReferred = 2,
+  /// The work must be done again on the present target.
+  kSentBack = 3,
+};
+inline constexpr std::string_view kQueueStateNames[] = {"", "waiting", "referred", "sent_back"};
+constexpr std::string_view name_of(QueueState state) {
+  return kQueueStateNames[static_cast<std::size_t>(state)];
 }
 
 /// Who did something, and when.
@@ -86,6 +110,11 @@ struct Request {
   /// What the target's protection requires: now, or when the request was merged.
   std::uint64_t approvals_required = 0;
   std::vector<std::string> checks = {};
+  QueueState queue = QueueState::kNone;
+  /// Why the queue has referred it or sent it back.
+  std::string queue_reason = {};
+  /// If the queue has merged it, the name of the condition that allowed that, or kApprovals.
+  std::string allowed_by = {};
 };
 
 /// A comment, or a verdict with its optional text.
@@ -118,6 +147,9 @@ struct Protection {
   std::vector<Check> checks = {};
   /// Actors who have committed to the source cannot approve.
   bool needs_independent = false;
+  /// If there are any, a queue merges each request that has its approvals or passes one of them.
+  /// The query of kAdditions is empty.
+  std::vector<Check> conditions = {};
 };
 
 enum class CheckOutcome : std::uint8_t { kPassed, kFailed, kNotRun };
@@ -144,7 +176,7 @@ struct CheckResult {
 /// Why a request cannot be merged.
 struct Blocker {
   /// "not_open", "source_moved", "rejected", "approvals", "no_changes", "merge_bases", "renamed",
-  /// "conflicts" or "checks". From check() also "unmergeable", "stale_revert", "fence",
+  /// "held", "conflicts" or "checks". From check() also "unmergeable", "stale_revert", "fence",
   /// "permission" and "schema_policy", for which merge() has other errors.
   std::string reason;
   std::string message;

@@ -46,7 +46,8 @@ struct Claim {
 struct Backlog {
   /// Whether a claim would lease an item or process an overdue one.
   bool should_claim = false;
-  /// The items of the queue, resource class and fairness group that are not in a final state.
+  /// The items of the queue, resource class and fairness group that are not in a final state. It is
+  /// 0 if they all wait for a person to merge a request.
   std::uint64_t unfinished = 0;
 };
 

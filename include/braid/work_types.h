@@ -33,7 +33,7 @@ inline constexpr std::uint64_t kLeaseMsMax = 86'400'000;
 
 /// These numbers are stored.
 enum class State : std::uint8_t {
-  kSubmitted,  ///< waiting for its dependencies
+  kSubmitted,  ///< waiting for its dependencies, or after an attempt for its merge
   kReady,
   kLeased,
   kRunning,  ///< the lease has been renewed

@@ -97,9 +97,10 @@ def running_address(graph: str) -> Address | None:
     return None
 
 
-def add_token(graph: str, actor: str) -> str:
+def add_token(graph: str, actor: str, branch: str | None) -> str:
+    home = [] if branch is None else [b"--branch=" + branch.encode()]
     done = subprocess.run(
-        [_program(), "identity", "add-token", "--json", b"--actor=" + actor.encode(),
+        [_program(), "identity", "add-token", "--json", b"--actor=" + actor.encode(), *home,
          private_folder(graph) / "identities.yaml"],
         stdin=subprocess.DEVNULL, capture_output=True, env=_environment(), check=False)
     if not done.stdout:  # the status is lost if SIGCHLD is ignored

@@ -22,7 +22,7 @@ class Protection:
 
     Attributes:
         branch: The name of the branch.
-        approvals, checks, independent: As in `Graph.protect`. The query of a check is empty for a
+        approvals, checks, independent, merge_if: As in `Graph.protect`. Each query is empty for a
             caller under row rules.
     """
 
@@ -30,6 +30,7 @@ class Protection:
     approvals: int
     checks: dict[str, str]
     independent: bool = field(default=False, repr=False)
+    merge_if: dict[str, str] = field(default_factory=dict, repr=False)
 
 
 @dataclass(frozen=True)
@@ -158,6 +159,9 @@ class RequestSummary:
         conflicts: The number of conflicts.
         checks: The state of the target's checks.
         ready: Whether it could be merged now.
+        queue: `"waiting"`, `"referred"` to a person or `"sent_back"` in a merge queue; or None.
+        queue_reason: Why the queue has referred it or sent it back.
+        allowed_by: The condition under which the queue has merged it, or `"approvals"`; or None.
     """
 
     number: int
@@ -175,6 +179,9 @@ class RequestSummary:
     conflicts: int | None = field(default=None, kw_only=True, repr=False)
     checks: str | None = field(default=None, kw_only=True, repr=False)
     ready: bool | None = field(default=None, kw_only=True, repr=False)
+    queue: str | None = field(default=None, kw_only=True, repr=False)
+    queue_reason: str | None = field(default=None, kw_only=True, repr=False)
+    allowed_by: str | None = field(default=None, kw_only=True, repr=False)
 
 
 @dataclass(frozen=True)
@@ -367,7 +374,9 @@ def request(graph: View, body: Json) -> MergeRequest:
 
 
 def protection(row: Json) -> Protection:
-    return _record(Protection, row, checks={each["name"]: each["query"] for each in row["checks"]})
+    return _record(Protection, row, **{
+        kind: {each["name"]: each["query"] for each in row.get(kind, ())}
+        for kind in ("checks", "merge_if")})
 
 
 def check_field(name: str, query: str) -> str:

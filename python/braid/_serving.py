@@ -25,7 +25,7 @@ class _Service:
     def __init__(self, path: str, address: Address, child: Child | None,
                  temporary: TemporaryFolder | None) -> None:
         self.path, self.address, self.child, self.temporary = path, address, child, temporary
-        self.tokens: dict[str, str] = {}
+        self.tokens: dict[tuple[str, str | None], str] = {}
         self.handles: weakref.WeakSet[Server] = weakref.WeakSet()
 
     def stop_if_unused(self) -> None:
@@ -53,8 +53,8 @@ class Server:
     """A running server, from `braid.serve`. A `with` block closes it.
 
     Attributes:
-        bolt_url: The address for Neo4j's drivers. The database `neo4j` is the branch `main`, and
-            `neo4j/NAME` is another branch.
+        bolt_url: The address for Neo4j's drivers. The database `neo4j` is the home branch of the
+            credentials, or `main`. `neo4j/NAME` is another branch.
         url: The address of the HTTP API and of MCP, which take a password of `Server.auth` as a
             bearer token.
         path: The graph's directory.
@@ -72,11 +72,13 @@ class Server:
         self.path = service.path
         service.handles.add(self)
 
-    def auth(self, actor: str) -> tuple[str, str]:
+    def auth(self, actor: str, *, branch: str | None = None) -> tuple[str, str]:
         """Makes credentials for an agent. They are valid until the server ends.
 
         Args:
             actor: The name that the agent's commits record, in 1 to 512 bytes.
+            branch: Its home branch, which is created from `main` on first use. The agent uses it
+                unless it names another, and can write to no other.
 
         Returns:
             The user and the password.
@@ -92,14 +94,16 @@ class Server:
             raise errors.InvalidError(
                 f"an actor's name has 1 to {_ACTOR_BYTES_MAX} bytes of UTF-8, no control "
                 "characters, and not only spaces", actor=repr(actor))
+        if branch is not None and not (isinstance(branch, str) and branch.isprintable()):
+            raise errors.InvalidError("a branch's name is printable text", branch=repr(branch))
         service = self._service
         if self not in service.handles:
             raise errors.ClosedError("the server is closed")
         if running_address(service.path) != service.address:
             raise errors.UnavailableError("the server has ended", remedy="call braid.serve() again")
-        if actor not in service.tokens:
-            service.tokens.setdefault(actor, add_token(service.path, actor))
-        return actor, service.tokens[actor]
+        if (actor, branch) not in service.tokens:
+            service.tokens.setdefault((actor, branch), add_token(service.path, actor, branch))
+        return actor, service.tokens[actor, branch]
 
     def close(self) -> None:
         """Closes `graph`. The last handle in the process that started the server also stops it."""

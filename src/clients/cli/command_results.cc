@@ -62,6 +62,7 @@ constexpr Member kCredential[] = {
     {"actor", kText, "It identifies this actor."},
     {"tenant", kText, "The actor belongs to this tenant."},
     {"groups", maybe(kTexts), "The actor belongs to these groups."},
+    {"branch", maybe(kText), "The credential has this home branch."},
     {"attributes", maybe(kObject), "The actor has these attributes."},
     {"expires", maybe(kTime), "The credential expires at this time."}};
 
@@ -77,7 +78,8 @@ constexpr Member kCredentialRow[] = {
     {"tenant", kText, "The actor belongs to this tenant."},
     {"groups", nullable(kTexts), "The actor belongs to these groups; it is null for an issuer."},
     {"expires", nullable(kTime), "It expires at this time, if at all."},
-    {"state", kText, "It is active, expired or revoked."}};
+    {"state", kText, "It is active, expired or revoked."},
+    {"branch", nullable(kText), "It has this home branch, if any."}};
 
 constexpr Member kRevoked[] = {{"revoked", kText, "The credential with this id was revoked."}};
 

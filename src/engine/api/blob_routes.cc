@@ -28,9 +28,8 @@ Value::Object blob_response(const Call& call, const std::optional<blob::Info>& i
                                        {"type", call.text("type")},
                                        {"id", call.text("id")},
                                        {"property", call.text("property")}});
-  Value::Object body = json::object({{"selector", selector},
-                                     {"branch", call.text("branch", "main")},
-                                     {"kind", info ? "managed" : "null"}});
+  Value::Object body = json::object(
+      {{"selector", selector}, {"branch", call.branch()}, {"kind", info ? "managed" : "null"}});
   if (!info) return body;
   json::set(body, "size", info->size_bytes);
   json::set(body, "etag", entity_tag(*info));
@@ -114,8 +113,8 @@ Status change_blob(Call& call, std::optional<std::string_view> bytes) {
 
 Status handle_blob_put(Call& call) {
   // Refuses before the body is buffered.
-  BRAID_TRY(call.authorise(
-      {.action = Action::kChange, .branch = call.text("branch", "main"), .method = "apply"}));
+  BRAID_TRY(
+      call.authorise({.action = Action::kChange, .branch = call.branch(), .method = "apply"}));
   BRAID_ASSIGN(const std::string bytes, call.read_body());
   return change_blob(call, bytes);
 }

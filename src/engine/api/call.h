@@ -95,6 +95,10 @@ class Call : public ops::Host {
   /// False once graph() has been replaced by a new configuration. A stream then ends.
   virtual bool is_current() { return true; }
   virtual const std::string& actor() const = 0;
+  /// The branch of a request that names none.
+  virtual std::string_view default_branch() const { return "main"; }
+  /// The field `branch`, or else that.
+  std::string branch() const { return text("branch", default_branch()); }
   /// Whether the caller has the graph's files, so that no policy or limit applies.
   virtual bool is_local() const = 0;
   /// For actions that graph() does not check itself, such as `invoke_query`.

@@ -156,9 +156,7 @@ std::string filter_binding(const Call& call, Value::List subject) {
   return json::to_text(std::move(subject));
 }
 
-std::string feed_binding(const Call& call) {
-  return filter_binding(call, {"feed", call.text("branch", "main")});
-}
+std::string feed_binding(const Call& call) { return filter_binding(call, {"feed", call.branch()}); }
 
 shape::Fields page_fields() {
   return {shape::integer("limit", "The size of a page: 1,000 by default, at most 8,192"),

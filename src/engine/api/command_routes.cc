@@ -240,6 +240,10 @@ Status apply_caller(const Call& call, ops::Arguments& arguments) {
   if (!arguments.has(ops::kGraphArgument)) arguments.set(ops::kGraphArgument, {call.graph_name()});
   if (call.staging() && !arguments.has(ops::kBranch))
     arguments.set(ops::kBranch, {call.staging()->branch});
+  if (const ops::Field* const branch = arguments.operation().find(ops::kBranch.name);
+      branch != nullptr && branch->default_value == ops::kBranch.default_value &&
+      !arguments.has(*branch) && call.default_branch() != branch->default_value)
+    arguments.set(*branch, {std::string(call.default_branch())});
   if (call.presets().trusts_caller) return Unit{};
   if (arguments.text(ops::kActor) != call.actor()) {
     return Error(ErrorCode::precondition_failed, "the caller is not the expected actor")

@@ -36,8 +36,7 @@ Result<std::string> feed_start(Call& call, const Snapshot& head) {
     return kFeedBeginning;
   if (!start.starts_with(kAfter))
     return bad_field("start", "must be now, beginning or after:COMMIT");
-  BRAID_ASSIGN(const auto commit,
-               call.graph().resolve(start.substr(kAfter.size()), call.text("branch", "main")));
+  BRAID_ASSIGN(const auto commit, call.graph().resolve(start.substr(kAfter.size()), call.branch()));
   return commit ? commit->to_string() : kFeedBeginning;
 }
 
@@ -56,8 +55,7 @@ Status collect_blocks(Call& call, PageToken& page, PageRoom& room, Value::List& 
     return page.from != page.to && room.entries() > 0;
   };
   while (page.from != page.to && room.entries() > 0) {
-    const FeedOptions next{call.text("branch", "main"), page.from,
-                           std::min(room.entries(), kFeedBatchCommits)};
+    const FeedOptions next{call.branch(), page.from, std::min(room.entries(), kFeedBatchCommits)};
     BRAID_ASSIGN(const std::string last,
                  engine::read_feed(call.graph(), next, selected_changes(call, page.position), add));
     if (last == next.cursor) page.to = page.from;
@@ -66,7 +64,7 @@ Status collect_blocks(Call& call, PageToken& page, PageRoom& room, Value::List& 
 }
 
 Status handle_poll(Call& call) {
-  BRAID_ASSIGN(const Snapshot head, call.graph().read(call.text("branch", "main")));
+  BRAID_ASSIGN(const Snapshot head, call.graph().read(call.branch()));
   const std::string binding = feed_binding(call);
   PageRoom room(call);
   BRAID_TRY(room.read_limit());
@@ -96,7 +94,7 @@ class FeedEvents {
         body_(call, "text/event-stream",
               {{"Cache-Control", "no-cache"}, {"X-Accel-Buffering", "no"}}),
         binding_(feed_binding(call)),
-        next_{call.text("branch", "main"), std::move(position), kFeedBatchCommits} {}
+        next_{call.branch(), std::move(position), kFeedBatchCommits} {}
 
   Status run() {
     BRAID_ASSIGN(const std::uint64_t heartbeat_ms, count_field(call_, "heartbeat_ms", 15'000));
@@ -175,7 +173,7 @@ class FeedEvents {
 };
 
 Result<std::string> event_start(Call& call) {
-  BRAID_ASSIGN(const Snapshot head, call.graph().read(call.text("branch", "main")));
+  BRAID_ASSIGN(const Snapshot head, call.graph().read(call.branch()));
   // A client reconnects with its original URL, so the header overrides the fields.
   const std::string* const last = call.header("last-event-id");
   if (last != nullptr && !last->empty()) return call.open_cursor(feed_binding(call), *last);

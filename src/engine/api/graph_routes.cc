@@ -33,7 +33,7 @@ Status handle_snapshot(Call& call) {
                                         {"dataset_path", fmt::format("{}s/{}", kind, type)},
                                         {"published_dataset_version", version}}));
   }
-  Value::Object body = json::object({{"graph_branch", call.text("branch", "main")},
+  Value::Object body = json::object({{"graph_branch", call.branch()},
                                      {"graph_manifest_version", version},
                                      {"internal_schema_version", backend::kFormat},
                                      {"datasets", std::move(datasets)}});
@@ -42,7 +42,7 @@ Status handle_snapshot(Call& call) {
 }
 
 Status handle_access(Call& call) {
-  const std::string branch = call.text("branch", "main");
+  const std::string branch = call.branch();
   BRAID_TRY(call.authorise({Action::kRead, branch}));
   Value::Object body = json::object({{"actor_id", call.actor()}, {"graph_id", call.graph_name()}});
   ops::access_group::add_allowed_actions(

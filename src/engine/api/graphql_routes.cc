@@ -24,8 +24,7 @@ class GraphqlCall {
         media_(preferred_media(call.header("accept"), std::array{kJsonMedia, kGraphqlMedia})) {}
 
   Status run() {
-    if (const Status allowed = call_.authorise({Action::kRead, call_.text("branch", "main")});
-        !allowed)
+    if (const Status allowed = call_.authorise({Action::kRead, call_.branch()}); !allowed)
       return fail(allowed.error());
     const std::string* const type = call_.header("content-type");
     if (!is_get_ && (type == nullptr || bare_media_type(*type) != kJsonMedia))

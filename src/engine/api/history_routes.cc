@@ -47,11 +47,11 @@ Status reply_with_diff(Call& call, const std::string& from, const std::string& t
     }
     return reply_with_page(call, std::move(body), cursor, binding, page);
   };
-  return engine::read_diff(call.graph(),
-                           {page.from.empty() ? from : page.from, page.to.empty() ? to : page.to,
-                            call.text("branch", "main"), from_merge_base,
-                            !from_merge_base && call.field("from") == nullptr},
-                           selected_changes(call, page.position), reply);
+  return engine::read_diff(
+      call.graph(),
+      {page.from.empty() ? from : page.from, page.to.empty() ? to : page.to, call.branch(),
+       from_merge_base, !from_merge_base && call.field("from") == nullptr},
+      selected_changes(call, page.position), reply);
 }
 
 Status handle_diff(Call& call) {
@@ -70,18 +70,16 @@ Status handle_commit_changes(Call& call) {
                            page);
   };
   return engine::read_commit_diff(call.graph(), page.to.empty() ? call.text("id") : page.to,
-                                  call.text("branch", "main"),
-                                  selected_changes(call, page.position), reply);
+                                  call.branch(), selected_changes(call, page.position), reply);
 }
 
 Status handle_commit(Call& call) {
-  BRAID_ASSIGN(const CommitInfo commit,
-               find_commit(call, call.text("id"), call.text("branch", "main")));
+  BRAID_ASSIGN(const CommitInfo commit, find_commit(call, call.text("id"), call.branch()));
   return call.reply(commit_value(commit));
 }
 
 Status handle_commits(Call& call) {
-  const std::string branch = call.text("branch", "main");
+  const std::string branch = call.branch();
   const std::string binding = "commits " + branch;
   PageRoom room(call);
   BRAID_TRY(room.read_limit());

@@ -90,7 +90,7 @@ Status send_json_rows(const Read& read, RowWriter& writer) {
   columnar::append_json_string(out, read.statement.shown_name);
   const bool is_past = call.field("snapshot") != nullptr;
   out += is_past ? R"(,"target":{"snapshot":)" : R"(,"target":{"branch":)";
-  columnar::append_json_string(out, call.text(is_past ? "snapshot" : "branch", "main"));
+  columnar::append_json_string(out, is_past ? call.text("snapshot") : call.branch());
   out += "},";
   writer.append_state(out, read.snapshot);
   out.append(",\"row_count\":").append(std::to_string(result.rows.size())).append(",\"columns\":[");
@@ -292,7 +292,7 @@ Status reply_rows_as_value(const Read& read) {
   const char* const target = call.field("snapshot") != nullptr ? "snapshot" : "branch";
   Value::Object body =
       json::object({{"query_name", read.statement.shown_name},
-                    {"target", json::object({{target, call.text(target, "main")}})},
+                    {"target", json::object({{target, call.text(target, call.default_branch())}})},
                     {"graph_commit_id", ops::commit_value(head_of(read.snapshot))},
                     {"version", read.snapshot.version().value}});
   add_rows(body, std::move(rows.result), rows.warnings);

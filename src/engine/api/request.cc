@@ -32,7 +32,7 @@ Parameters requested_parameters(const Call& call) {
 
 Result<ReadAt> requested_state(const Call& call) {
   ReadAt at;
-  at.branch = call.text("branch", "main");
+  at.branch = call.branch();
   if (call.field("snapshot") == nullptr) return at;
   const std::string given = call.text("snapshot");
   if (given.empty()) return bad_field("snapshot", "is empty; name a revision or a time");

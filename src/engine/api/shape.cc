@@ -39,7 +39,9 @@ Fields join(Fields first, const Fields& second) {
   return first;
 }
 
-Field branch() { return text("branch", "The branch; main by default"); }
+Field branch() {
+  return text("branch", "The branch; by default the caller's home branch, or main");
+}
 
 Field snapshot() {
   return text("snapshot",

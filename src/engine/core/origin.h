@@ -30,6 +30,9 @@ namespace engine {
 
 /// The branch of an image and its last position, without the rows that a transaction has staged.
 table::LineageStep committed_step(const table::Image& image, const manifest::Root& root);
+/// Source::successor_of for a write that runs on `image`, also in the sequencer.
+Result<std::optional<std::string>> successor_in(GraphCore& core, const table::Image& image,
+                                                TableId table, std::uint64_t alias);
 /// Source::origin for a statement that runs on `image` without a SnapshotCore.
 Result<StatementOrigin> origin_of(GraphCore& core, const CallerPointer& caller,
                                   const table::Image& image, bool is_in_sequencer);

@@ -13,17 +13,21 @@
 #include "base/util/hash.h"
 #include "base/util/references.h"
 #include "base/value/fields.h"
+#include "braid/review.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
 #include "engine/data/domain_present.h"
+#include "engine/data/review/request_access.h"
 #include "engine/data/work_branch.h"
 #include "txn/commit/transaction.h"
+#include "txn/domain/review/review_domain.h"
 #include "txn/domain/review/review_records.h"
 #include "txn/domain/work/item_store.h"
 #include "txn/domain/work/work_domain.h"
 #include "txn/domain/work/work_requests.h"
+#include "txn/history/branches.h"
 #include "txn/write/write_operation.h"
 
 namespace braid::work {
@@ -131,6 +135,7 @@ Result<bool> is_dead_attempt(std::string_view branch, bool is_proposed, std::str
   ItemStore store(at.view, tenant);
   const Result<StoredItem> item = store.get(number);
   if (is_proposed && item && item->epoch == epoch && item->state == State::kSucceeded) return false;
+  if (item && awaits_merge(*item, epoch)) return false;
   // The time alone does not decide: if the clock is wrong, the lease may become valid again.
   if (item) return item->epoch != epoch || item->lease_until_ms == 0;
   if (item.error().code() != ErrorCode::not_found) return item.error();
@@ -305,14 +310,6 @@ Result<Receipt> finish_with_request(Graph& graph, const std::string& tenant, con
   BRAID_ASSIGN(const Item item, queues.show(ticket.id));
   const std::string source = attempt_branch(tenant, item.number, ticket.epoch);
   const Finish how{.result = source, .reason = "merge_requested"};
-  const DomainRequest operations[] = {
-      {review::kDomain, "open", std::string(domain::kRequestScope),
-       columnar::make_fields(
-           {{"source", source},
-            {"target", options.branch},
-            {"title", fmt::format("Work item {} of the queue {}", item.id, item.queue)},
-            {"description", options.purpose}})},
-      finish_request(ticket, how, tenant)};
   const engine::Permit permit(graph);
   WriteOptions own = options;
   own.branch = manifest::kMainBranch;
@@ -320,17 +317,42 @@ Result<Receipt> finish_with_request(Graph& graph, const std::string& tenant, con
   BRAID_ASSIGN(const bool has_commits, attempt_has_commits(graph, tenant, source));
   if (!has_commits) return queues.finish(ticket, {}, own);
   const auto propose = [&](engine::GraphCore& core) -> Result<Receipt> {
+    BRAID_ASSIGN(const auto root, core.root());
+    BRAID_ASSIGN(const auto* const from, history::find_branch(*root, source));
+    BRAID_ASSIGN(const auto* const target, history::find_branch(*root, options.branch));
+    const commit::DomainView entries(root->view(), review::kDomain, root->position);
+    BRAID_ASSIGN(const auto protection, domain::read_protection(entries, target->incarnation));
+    BRAID_ASSIGN(const std::uint64_t number,
+                 domain::read_request_number(
+                     entries, domain::open_request_key(from->incarnation, target->incarnation)));
+    const bool has_queue = protection && !protection->conditions.empty();
+    if (number != 0 && !has_queue) return queues.finish(ticket, how, own);
+    std::vector operations{
+        number != 0
+            ? domain::request_operation("submit", number, columnar::make_fields({{"commit", ""}}))
+            : DomainRequest{review::kDomain, "open", std::string(domain::kRequestScope),
+                            columnar::make_fields(
+                                {{"source", source},
+                                 {"target", options.branch},
+                                 {"title",
+                                  fmt::format("Work item {} of the queue {}", item.id, item.queue)},
+                                 {"description", options.purpose}})},
+        has_queue ? await_request(ticket, source, tenant) : finish_request(ticket, how, tenant)};
+    if (has_queue) {
+      columnar::append_field(operations.front().arguments, "tenant", tenant);
+      columnar::append_field(operations.front().arguments, "id", ticket.id);
+      columnar::append_field(operations.front().arguments, "epoch", ticket.epoch);
+    }
     const WriteOptions as_caller = *permit.options(own);
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());
     BRAID_ASSIGN(const auto gateway, writer->enter(write::Method::review, as_caller, operations));
     return write::commit_operations(gateway, operations, as_caller);
   };
-  Result<Receipt> proposed =
+  return engine::then_advance(
+      graph,
       permit.run({need::all_rows(), need::domain_change(kDomain, tenant, "review"),
                   need::change(source, "review"), need::read(source), need::read(options.branch)},
-                 propose);
-  if (proposed || proposed.error().code() != ErrorCode::already_exists) return proposed;
-  return queues.finish(ticket, how, own);
+                 propose));
 }
 
 Status Queues::remove_dead_branches(std::string_view actor) {
@@ -389,9 +411,15 @@ Result<Backlog> Queues::poll(const ClaimOptions& options) const {
         BRAID_TRY(domain::work_handler()->validate(request));
         BRAID_ASSIGN(const commit::Decision trial, domain::work_handler()->decide(request, at));
         BRAID_ASSIGN(const Counts counts, ItemStore(at.view, tenant_).counts(options));
-        const auto* const first_final = counts.begin() + static_cast<int>(State::kSucceeded);
-        return Backlog{trial.effect.has_value(),
-                       std::accumulate(counts.begin(), first_final, std::uint64_t{0})};
+        // If the tenant has nothing to run, its submitted items wait for a person to merge.
+        BRAID_ASSIGN(const Counts all, ItemStore(at.view, tenant_).totals());
+        const auto sum = [](const Counts& of, State first) {
+          return std::accumulate(of.begin() + static_cast<int>(first),
+                                 of.begin() + static_cast<int>(State::kSucceeded),
+                                 std::uint64_t{0});
+        };
+        const bool can_progress = trial.effect.has_value() || sum(all, State::kReady) > 0;
+        return Backlog{trial.effect.has_value(), can_progress ? sum(counts, State::kSubmitted) : 0};
       });
 }
 

@@ -13,7 +13,7 @@ Status check_nothing_to_merge(Graph& graph, const std::string& tenant, const Tic
 
 /// Opens a merge request from the attempt's branch into `options.branch`, and finishes the item in
 /// the same record. If such a request is open already, or the branch has no commit, it only
-/// finishes the item.
+/// finishes the item. If the target has a merge queue, the item instead waits for the merge.
 Result<Receipt> finish_with_request(Graph& graph, const std::string& tenant, const Ticket& ticket,
                                     const WriteOptions& options);
 

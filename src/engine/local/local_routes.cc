@@ -153,7 +153,7 @@ class LibraryCall final : public api::Call {
   }
   Result<WriteOptions> write_options() const override {
     WriteOptions write = static_cast<const WriteOptions&>(options_);
-    write.branch = text("branch", "main");
+    write.branch = branch();
     return write;
   }
   const Cancellation& cancellation() const override { return cancellation_; }

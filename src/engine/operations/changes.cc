@@ -279,8 +279,11 @@ Value::Object row_pairs_object(const RowPairs& pairs) {
                                      {"target_id", pair.target_id},
                                      {"subject", pair.subject}}));
   }
-  return make_fields(
+  Value::Object object = make_fields(
       {{"count", pairs.count}, {"complete", pairs.is_complete}, {"pairs", std::move(listed)}});
+  const std::vector<std::string>& keys = pairs.suggested_keys;
+  if (!keys.empty()) append_field(object, "suggested_keys", Value::List(keys.begin(), keys.end()));
+  return object;
 }
 
 std::string row_pairs_text(std::string_view title, const RowPairs& pairs) {
@@ -294,6 +297,8 @@ std::string row_pairs_text(std::string_view title, const RowPairs& pairs) {
   }
   if (pairs.count > pairs.first.size() && !pairs.first.empty())
     out += fmt::format("  and {} more\n", pairs.count - pairs.first.size());
+  for (const std::string& statement : pairs.suggested_keys)
+    out += "  to join them in every merge: " + printable(statement) + '\n';
   return out;
 }
 
@@ -386,7 +391,8 @@ std::string combined_text(const MergeResult& result) {
   std::string out;
   for (const CombinedProperty& each : result.combined) {
     const std::string name = printable(type_text(each.type) + "." + each.property);
-    out += fmt::format("{}: combined by {}; rows: {}\n", name, each.rule, each.rows);
+    out += fmt::format("{}: {} by {}; rows: {}\n", name, each.rule == "key" ? "joined" : "combined",
+                       each.rule, each.rows);
   }
   if (result.duplicates.count > 0 || !result.duplicates.is_complete)
     out += row_pairs_text(base::plain("likely duplicates, for \"<@branch join>\""_refs),

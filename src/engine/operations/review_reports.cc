@@ -2,6 +2,7 @@
 #include "engine/operations/review_reports.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -36,6 +37,15 @@ Value::Object request_summary(const review::Request& request) {
                       {"rejections", counted(request, review::Verdict::kReject)},
                       {"opened", DateTime{request.opened.time_ms}},
                       {"commit", commit_value(request.commit)}});
+}
+
+Value::Object queue_facts(const review::Request& request) {
+  const auto text = [](std::string_view given) {
+    return given.empty() ? Value() : Value(std::string(given));
+  };
+  return make_fields({{"queue", text(name_of(request.queue))},
+                      {"queue_reason", text(request.queue_reason)},
+                      {"allowed_by", text(request.allowed_by)}});
 }
 
 Value comment_value(const review::Comment& comment) {
@@ -123,13 +133,15 @@ Value check_value(const review::CheckResult& result, bool keeps_types) {
 
 QueryResult request_rows(const std::vector<review::Assessment>& requests) {
   QueryResult rows{request_summary({}).names, {}};
-  rows.columns.insert(rows.columns.end(), {"size", "conflicts", "checks", "ready"});
+  rows.columns.insert(rows.columns.end(), {"size", "conflicts", "checks", "ready", "queue",
+                                           "queue_reason", "allowed_by"});
   const auto cell = [](const auto& part) { return part ? Value(*part) : Value(); };
   for (const review::Assessment& each : requests) {
     std::vector<Value>& row = rows.rows.emplace_back(request_summary(each.request).values);
     row.insert(row.end(),
                {cell(each.size), cell(each.conflicts),
                 each.checks ? Value(outcome_text(*each.checks)) : Value(), cell(each.is_ready)});
+    std::ranges::move(queue_facts(each.request).values, std::back_inserter(row));
   }
   return rows;
 }
@@ -156,8 +168,9 @@ Value::Object request_object(const RequestPage& page) {
                    {"description", request.description},
                    {"checks", Value::List(request.checks.begin(), request.checks.end())},
                    {"reviews", reviews},
-                   {"comments", comments},
-                   {"changes_available", page.changes.has_value()}}));
+                   {"comments", comments}}));
+  append_fields(object, queue_facts(request));
+  append_field(object, "changes_available", page.changes.has_value());
   append_fields(object, review_changes_object(page.changes.value_or(review::Changes{})));
   return object;
 }
@@ -170,6 +183,10 @@ std::string request_text(const RequestPage& page) {
   if (request.ended) append_field(head, "ended_by", signer(*request.ended));
   if (!request.checks.empty())
     append_field(head, "checks", fmt::format("{}", fmt::join(request.checks, ", ")));
+  const Value::Object facts = queue_facts(request);
+  for (std::size_t i = 0; i < facts.names.size(); ++i) {
+    if (!facts.values[i].is_null()) append_field(head, facts.names[i], facts.values[i]);
+  }
   std::string text = object_lines(head) + quoted_lines(request.description);
   text += page.changes ? proposed_changes_text(*page.changes)
                        : "\nthe changes are no longer available\n";

@@ -39,6 +39,22 @@ Result<schema::NamedEdit> evaluate_command(GraphCore& core, const cypher::Schema
   return cypher::bind_command(command, parameters, result.rows.front().front());
 }
 
+/// Nullopt unless the caller may read the schema, and the statement would leave it as it is.
+std::optional<std::vector<Warning>> warnings_if_idle(GraphCore& core, const CompiledQuery& compiled,
+                                                     const Parameters& parameters,
+                                                     const MutateOptions& options) {
+  const auto head = head_catalog(core, options.branch);
+  if (!head || !Permit(core, options.caller).check(need::read(options.branch)) ||
+      !compiled.bind(parameters))
+    return std::nullopt;
+  const auto edit = evaluate_command(core, *compiled.schema_command(), parameters, options);
+  if (!edit) return std::nullopt;
+  schema::Document document = (*head)->schema().document();
+  auto warnings = schema::apply_edits((*head)->schema(), document, {&*edit, 1});
+  if (!warnings || document.named != (*head)->schema().document().named) return std::nullopt;
+  return *std::move(warnings);
+}
+
 }  // namespace
 
 std::shared_ptr<const CompiledQuery> find_schema_statement(GraphCore& core, const QueryText& query,
@@ -79,9 +95,12 @@ Result<BoundSchemaStatement> bind_schema_statement(GraphCore& core, const Compil
                                                    const MutateOptions& options) {
   const cypher::SchemaCommand& command = *compiled.schema_command();
   const Status allowed = check_schema_permission(core, options);
-  if (is_optional_schema_statement(compiled) && !allowed &&
-      allowed.error().code() == ErrorCode::denied)
-    return BoundSchemaStatement{std::nullopt, {skipped_index_warning(allowed.error())}};
+  if (!allowed && allowed.error().code() == ErrorCode::denied) {
+    if (auto warnings = warnings_if_idle(core, compiled, parameters, options))
+      return BoundSchemaStatement{std::nullopt, *std::move(warnings)};
+    if (is_optional_schema_statement(compiled))
+      return BoundSchemaStatement{std::nullopt, {skipped_index_warning(allowed.error())}};
+  }
   if (!allowed) return allowed.error();
   BRAID_TRY(compiled.bind(parameters));
   Result<schema::NamedEdit> edit = evaluate_command(core, command, parameters, options);
@@ -125,9 +144,13 @@ Result<StatementResult> execute_schema_statement(GraphCore& core, const Compiled
                                statement_digest(query, parameters), options);
   }
   // An empty write, so that the key, fence and preconditions apply.
+  const bool is_optional = is_optional_schema_statement(compiled);
+  const QueryText idle = is_optional ? query : QueryText{"RETURN 0", {}, Language::kCypher};
+  const Parameters none;
   StatementResult result;
-  BRAID_ASSIGN(result.receipt,
-               core.write(mutation_request(core, query, parameters, options), options));
+  BRAID_ASSIGN(
+      result.receipt,
+      core.write(mutation_request(core, idle, is_optional ? parameters : none, options), options));
   result.returned.warnings = std::move(bound.warnings);
   return result;
 }

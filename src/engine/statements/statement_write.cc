@@ -2,6 +2,7 @@
 #include "engine/statements/statement_write.h"
 
 #include <algorithm>
+#include <map>
 
 #include "base/util/warnings.h"
 #include "engine/core/graph_core.h"
@@ -17,6 +18,7 @@
 #include "engine/statements/session/deferred_reads.h"
 #include "engine/statements/stored_rows.h"
 #include "query/plan/external_calls.h"
+#include "txn/history/ancestry_index.h"
 #include "txn/history/branches.h"
 #include "txn/write/rehearsal.h"
 
@@ -61,6 +63,18 @@ struct StatementBuild {
     views.defer_visibility_reads();
     runtime::Source source{image, views, core.fragments().indexes(), nullptr, &core.segments()};
     source.origin = [&] { return origin_of(core, caller, image, allowance->is_in_sequencer); };
+    source.successor_of = [&, has_any = std::map<TableId, bool>()](
+                              TableId table,
+                              std::uint64_t alias) mutable -> Result<std::optional<std::string>> {
+      if (!has_any.contains(table)) {
+        const auto root = core.store().roots.get();
+        BRAID_ASSIGN(has_any[table],
+                     history::AncestryIndex(core.store(), *root, image.view())
+                         .has_marks(table::MarkKind::kJoined, table, manifest::kMainIncarnation));
+      }
+      return has_any[table] ? successor_in(core, image, table, alias)
+                            : std::optional<std::string>();
+    };
     domain_reads->domains.clear();
     source.read_domain = [&](const DomainRequest& read) -> Result<QueryResult> {
       if (allowance->is_in_sequencer && caller != nullptr && caller->authorise)

@@ -3,8 +3,11 @@
 // Layer: runtime. Threads: any.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string>
 
 #include "query/runtime/views.h"
 #include "storage/index/secondary.h"
@@ -42,6 +45,8 @@ struct Source {
   std::function<Result<QueryResult>(const DomainRequest&)> read_domain = {};
   /// For the engine's procedures (engine/core/origin.h). May be empty.
   std::function<Result<StatementOrigin>()> origin = {};
+  /// The id of the node that has absorbed the one with this table::alias_hash(). May be empty.
+  std::function<Result<std::optional<std::string>>(TableId, std::uint64_t alias)> successor_of = {};
 };
 
 }  // namespace braid::runtime

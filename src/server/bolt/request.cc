@@ -88,6 +88,7 @@ Status Request::open(const api::Route& route, Settings& settings) {
         database.graph != "system" && database.graph.find('@') == std::string::npos;
     database.name = is_plain ? database.graph : "neo4j";
   }
+  if (!database.names_branch) settings.write.branch = database.at.branch = default_branch();
   const Status admitted = admit_to(&database.graph);
   return admitted ? admitted : as_missing_database(admitted.error());
 }

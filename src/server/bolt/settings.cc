@@ -110,7 +110,8 @@ Result<Database> Database::parse(const std::string& name) {
   if (database.graph == "neo4j") database.graph.clear();
   if (at == std::string::npos) return database;
   database.is_past = name[at] == '@';
-  if (!database.is_past) database.at.branch = name.substr(at + 1);
+  database.names_branch = !database.is_past;
+  if (database.names_branch) database.at.branch = name.substr(at + 1);
   if (!database.at.branch.empty() &&
       (!database.is_past || ops::read_at(name.substr(at + 1), database.at))) {
     // As a revision, a text in the form of a commit id can also name a branch or tag.

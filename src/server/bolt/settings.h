@@ -28,6 +28,7 @@ struct Database {
   ReadAt at = {};
   bool is_past = false;
   bool is_system = false;
+  bool names_branch = false;
 };
 
 /// The warnings that a client wants.

@@ -32,6 +32,9 @@ struct Identity {
   /// Of a signed request: the SHA-256 that its body must have, as 32 bytes, and its nonce.
   std::optional<std::string> body_digest = {};
   std::optional<RequestNonce> nonce = {};
+  /// Its home branch: the one that a request uses by default, and the only one that it may write
+  /// to. Empty if it has none.
+  std::string branch = {};
 };
 
 /// The names that identities can have.

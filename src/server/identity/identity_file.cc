@@ -43,6 +43,10 @@ Result<std::string> read_name(const Node& field, std::optional<std::string_view>
   return name;
 }
 
+Result<std::string> read_home(const Node& field) {
+  return field.exists() ? read_name(field) : std::string();
+}
+
 Result<std::int64_t> read_seconds_as_ms(const Node& field, std::int64_t fallback) {
   BRAID_ASSIGN(const std::int64_t seconds, field.integer(fallback));
   if (seconds < 1 || seconds > 3600) return field.error("expected 1 to 3600 seconds");
@@ -78,8 +82,8 @@ class CredentialReader {
       return entry.error(
           "tokens are stored hashed; give `sha256`, or run `braid identity add-token`");
     }
-    BRAID_TRY(
-        entry.check_fields({"id", "sha256", "actor", "tenant", "groups", "attributes", "expires"}));
+    BRAID_TRY(entry.check_fields(
+        {"id", "sha256", "actor", "tenant", "groups", "attributes", "expires", "branch"}));
     BRAID_ASSIGN(std::string hash, entry["sha256"].text());
     hash = base::lower_case(hash);
     if (hash.size() != 64 || hash.find_first_not_of("0123456789abcdef") != std::string::npos) {
@@ -94,7 +98,7 @@ class CredentialReader {
 
   Status add_key(const Node& entry, Credentials& keys) {
     BRAID_TRY(entry.check_fields({"id", "algorithm", "secret", "public_key", "actor", "tenant",
-                                  "groups", "attributes", "expires"}));
+                                  "groups", "attributes", "expires", "branch"}));
     BRAID_ASSIGN(Credential credential, read(entry, std::nullopt));
     credential.identity.proof = Identity::Proof::kSignature;
     BRAID_ASSIGN(credential.key, read_signing_key(entry, false));
@@ -111,6 +115,8 @@ class CredentialReader {
     Identity& who = credential.identity;
     BRAID_ASSIGN(who.actor, read_name(entry["actor"]));
     BRAID_ASSIGN(who.tenant, read_name(entry["tenant"], kDefaultTenant));
+    BRAID_ASSIGN(who.branch, read_home(entry["branch"]));
+    who.branch = base::replace_all(std::move(who.branch), "$actor", who.actor);
     BRAID_ASSIGN(who.groups, read_one_or_more(entry["groups"]));
     BRAID_ASSIGN(const auto attributes, entry["attributes"].members());
     for (const auto& [name, node] : attributes) json::set(who.attributes, name, node.value());
@@ -141,8 +147,9 @@ Status read_claims(const Node& claims, Issuer& issuer) {
 }
 
 Result<Issuer> read_issuer(const Node& entry) {
-  BRAID_TRY(entry.check_fields({"issuer", "audience", "keys", "jwks_uri", "refresh_seconds",
-                                "clock_skew_seconds", "actor_prefix", "tenant", "claims"}));
+  BRAID_TRY(
+      entry.check_fields({"issuer", "audience", "keys", "jwks_uri", "refresh_seconds",
+                          "clock_skew_seconds", "actor_prefix", "tenant", "claims", "branch"}));
   Issuer issuer;
   BRAID_ASSIGN(issuer.name, read_name(entry["issuer"]));
   BRAID_ASSIGN(issuer.audiences, read_one_or_more(entry["audience"]));
@@ -163,6 +170,7 @@ Result<Issuer> read_issuer(const Node& entry) {
   BRAID_ASSIGN(issuer.clock_skew_ms, read_seconds_as_ms(entry["clock_skew_seconds"], 30));
   BRAID_ASSIGN(issuer.actor_prefix, entry["actor_prefix"].text("principal:"));
   BRAID_ASSIGN(issuer.tenant, read_name(entry["tenant"], kDefaultTenant));
+  BRAID_ASSIGN(issuer.branch, read_home(entry["branch"]));
   BRAID_TRY(read_claims(entry["claims"], issuer));
   if (entry["tenant"].exists() && !issuer.tenant_claim.empty()) {
     return entry.error("give either `tenant` or `claims.tenant`");

@@ -62,6 +62,8 @@ struct Issuer {
   std::int64_t clock_skew_ms = 0;
   std::string actor_prefix;
   std::string tenant;
+  /// Identity::branch, in which `$actor` stands for the actor.
+  std::string branch;
   std::string actor_claim;
   std::string tenant_claim;
   std::string groups_claim;

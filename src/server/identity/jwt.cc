@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "formats/json/json.h"
 #include "server/identity/claims.h"
 #include "server/identity/text.h"
@@ -112,6 +113,7 @@ Result<Identity> Jwt::identity(const Issuer& trusted, std::int64_t now_ms) const
   Identity who{.proof = Identity::Proof::kJwt,
                .actor = trusted.actor_prefix + subject,
                .tenant = trusted.tenant};
+  who.branch = base::replace_all(trusted.branch, "$actor", who.actor);
   if (!trusted.groups_claim.empty()) {
     BRAID_ASSIGN(who.groups, read_groups(claims_, trusted.groups_claim));
   }

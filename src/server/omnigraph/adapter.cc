@@ -309,7 +309,7 @@ class OmnigraphCall final : public server::RouteCall {
     if (json::find(body, "receipt") == nullptr) return;
     erase_members(body, {"receipt"});
     const auto& written = json::member<std::string>(body, "branch");
-    const std::string branch = written.empty() ? text("target", text("branch", "main")) : written;
+    const std::string branch = written.empty() ? text("target", this->branch()) : written;
     change_objects(body, "commit", [&](Value::Object& commit) {
       const auto& id = json::member<std::string>(commit, "graph_commit_id");
       if (const auto logged = api::logged_commit(*this, id, branch))
@@ -323,7 +323,7 @@ class OmnigraphCall final : public server::RouteCall {
     if (replaces_for_merge_) json::set(body, "mode", "merge");
     const Value::List nodes = json::member<Value::List>(body, "nodes");
     if (nodes.empty()) return;
-    const Result<Snapshot> head = graph().read(text("branch", "main"));
+    const Result<Snapshot> head = graph().read(branch());
     if (!head) return;
     for (const Value& node : nodes) {
       const auto& name = json::member<std::string>(*node.as<Value::Object>(), "name");
@@ -355,7 +355,7 @@ class OmnigraphCall final : public server::RouteCall {
         !is({"load", "mutate", "queries_invoke"}) ||
         api::requested_language(*this) != Language::kGq)
       return error;
-    const Result<Snapshot> head = graph().read(text("from", text("branch", "main")));
+    const Result<Snapshot> head = graph().read(text("from", branch()));
     if (!head) return error;
     return error.with("entity_kind",
                       api::entity_kind(api::schema_of(*head).node_type(*type) == nullptr));

@@ -22,11 +22,41 @@ Status Permissions::authorise(const ActionRequest& request) {
   return Unit{};
 }
 
+Status Permissions::check_home(const ActionRequest& request) const {
+  using enum Action;
+  std::string_view written;
+  switch (request.action) {
+    case kChange:
+    case kMaintain: written = request.branch; break;
+    case kBranchCreate:
+    case kBranchDelete:
+    case kBranchMerge:
+    case kSchemaApply: written = request.target_branch; break;
+    case kReclaim:
+    case kAdmin:
+    case kConfigManage: break;
+    default: return Unit{};
+  }
+  if (who.branch.empty() || written == who.branch) return Unit{};
+  return Error(ErrorCode::denied, "these credentials may write only to their home branch")
+      .with("actor", who.actor)
+      .with("action", std::string(name_of(request.action)))
+      .with("home_branch", who.branch)
+      .with("remedy", "write to that branch, and open a merge request");
+}
+
+bool Permissions::may_start_home() const {
+  if (!rules) return check_without_policy(Action::kChange).ok();
+  return rules->check(who, graph->name, {Action::kRead, "main"}) &&
+         rules->check(who, graph->name, {Action::kChange, who.branch});
+}
+
 Status Permissions::check_policy(const ActionRequest& request) {
   if (declares(request.action)) was_asked_.store(true, std::memory_order_relaxed);
   const bool is_on_server = is_server_action(request.action);
   if (is_confined && is_on_server) return outside_socket_graph();
   if (is_local()) return Unit{};
+  BRAID_TRY(check_home(request));
   if (is_on_server || !graph) {
     if (const auto of_server = cluster_.server_policy(who.tenant))
       return of_server->check(who, "", request);

@@ -35,6 +35,8 @@ class Permissions {
   Status check_any(const cluster::ServedGraph* target, std::span<const Action> actions) const;
   /// Fails only if the caller may do nothing on any graph.
   Status check_any_graph() const;
+  /// Whether the caller may read main and change its home branch, which is a copy of main at first.
+  bool may_start_home() const;
   /// Refuses a schema that would break a row rule of the present policy, also on the local socket.
   Status check_schema(const SchemaTransition& transition) const;
   /// Lists the graphs in which the caller may read or change a branch.
@@ -58,6 +60,8 @@ class Permissions {
 
  private:
   bool declares(Action action) const;
+  /// A caller with a home branch writes to no other, whatever the policy allows.
+  Status check_home(const ActionRequest& request) const;
   Status check_without_policy(Action action) const;
 
   const cluster::Cluster& cluster_;

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/pipeline/reviewers.h"
 
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "base/env/env.h"
+#include "braid/review.h"
 #include "formats/json/json.h"
 #include "server/policy/policy_file.h"
 
@@ -77,6 +81,32 @@ void watch_reviewers(Caller& caller, const std::shared_ptr<const Permissions>& p
                                                    const ActionRequest& review) {
     return may_still_review(*permissions, authenticator, actor, stored, review);
   };
+}
+
+std::unique_ptr<env::Job> start_merge_queues(const cluster::Cluster& graphs,
+                                             identity::Authenticator* authenticator,
+                                             EventLog& events) {
+  constexpr std::int64_t kGapMs = 1'000;
+  auto step = [&graphs, authenticator, &events,
+               logged = std::map<std::string, std::string>()]() mutable {
+    for (const auto& served : graphs.graphs()) {
+      if (!served->is_writer) continue;
+      const auto permissions = std::make_shared<Permissions>(graphs);
+      permissions->graph = served;
+      permissions->rules = graphs.policy_of(*served);
+      auto caller = std::make_shared<Caller>();
+      watch_reviewers(*caller, permissions, authenticator);
+      const Result<Graph> graph = served->graph.as(std::move(caller));
+      const Status advanced = graph ? review::advance_queue(*graph) : graph.error();
+      const std::string failure = advanced ? "" : served->name + ": " + to_string(advanced.error());
+      if (std::exchange(logged[served->path], failure) != failure && !advanced)
+        events.add("error", "merge_queue_failed", failure);
+    }
+    return env::NextStep::after_ms(kGapMs);
+  };
+  auto job = env::real_env().workers.start("merge queues", std::move(step));
+  job->wake();
+  return job;
 }
 
 }  // namespace braid::server

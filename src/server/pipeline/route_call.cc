@@ -8,6 +8,7 @@
 #include "base/budget/request_memory.h"
 #include "base/util/assert.h"
 #include "base/util/http_status.h"
+#include "braid/review.h"
 #include "engine/api/errors.h"
 #include "engine/api/query_response.h"
 #include "engine/api/typed_json.h"
@@ -71,7 +72,7 @@ Status apply_commit_header(const std::string* expected, bool is_required, WriteO
 }
 
 /// Adds to a policy's denial what the route and the URL say about the request's object.
-Error with_known_object(const Error& denial, const Match& match) {
+Error with_known_object(const Error& denial, const Match& match, std::string_view default_branch) {
   const Route& route = *match.route;
   if (denial.detail("graph") == nullptr) return denial;
   const Action action = route.actions.front();
@@ -81,7 +82,7 @@ Error with_known_object(const Error& denial, const Match& match) {
     return denial.with("domain", std::string(group));
   if (action != Action::kChange || route.body != Route::Body::kBytes) return denial;
   const std::string* const branch = net::find_header(match.query, "branch");
-  return denial.with("branch", branch == nullptr ? std::string("main") : *branch);
+  return denial.with("branch", branch == nullptr ? std::string(default_branch) : *branch);
 }
 
 }  // namespace
@@ -122,7 +123,8 @@ Status RouteCall::run_http() {
   // Without a body there is nothing to spare, and the handler's denial names the branch or scope.
   if (Status allowed = head.content_length == 0U ? Unit{} : check_rights(); !allowed) {
     if (allowed.error().code() != ErrorCode::denied) return allowed;
-    if (match.route->refuse == nullptr) return with_known_object(allowed.error(), match);
+    if (match.route->refuse == nullptr)
+      return with_known_object(allowed.error(), match, default_branch());
     for (const auto& [name, value] : match.placeholders) json::set(fields_, name, value);
     return match.route->refuse(*this, allowed.error());
   }
@@ -214,10 +216,21 @@ Status RouteCall::admit_to(const std::string* graph_name) {
   BRAID_TRY(find_graph(graph_name));
   BRAID_TRY(check_rights());
   BRAID_TRY(admit());
-  if (permissions_->graph) {
-    BRAID_ASSIGN(graph_, handle_under(permissions_));
-  }
-  return Unit{};
+  return permissions_->graph ? open_graph() : Unit{};
+}
+
+Status RouteCall::open_graph() {
+  BRAID_ASSIGN(graph_, handle_under(permissions_));
+  const std::string& home = identity().branch;
+  const std::vector<Action>& actions = permissions_->route->actions;
+  if (home.empty() || !served().is_writer ||
+      (!actions.empty() && actions.front() == Action::kBranchCreate))
+    return Unit{};
+  Graph owners = served().graph;
+  if (!owners.read(home) && !permissions_->may_start_home()) return Unit{};
+  // After any other failure, only a request that needs the branch fails.
+  const Status made = review::make_home_branch(owners, home, identity().actor);
+  return !made && made.error().code() == ErrorCode::bad_request ? made : Unit{};
 }
 
 Status RouteCall::identify() {
@@ -387,7 +400,7 @@ Status RouteCall::run_handler() {
   const Route& route = *permissions_->route;
   if (const auto& target = permissions_->graph) {
     if (permissions_->is_confined) json::set(fields_, "graph", target->name);
-    BRAID_ASSIGN(graph_, handle_under(permissions_));
+    BRAID_TRY(open_graph());
   }
   if (const auto& statement = json::member<std::string>(fields_, "query"); !statement.empty())
     show_statement(statement);
@@ -513,7 +526,7 @@ Status RouteCall::check_still_allowed() {
   if (identity::Authenticator* const authenticator = pipeline_.options().authenticator) {
     BRAID_ASSIGN(const identity::Identity now, authenticator->reauthenticate(transport_.head()));
     if (now.actor != who.actor || now.tenant != who.tenant || now.groups != who.groups ||
-        now.attributes != who.attributes) {
+        now.attributes != who.attributes || now.branch != who.branch) {
       return Error(ErrorCode::unauthenticated, "the identity has changed; send the request again");
     }
   }
@@ -558,7 +571,7 @@ std::string_view RouteCall::policy_version() const {
 
 Result<WriteOptions> RouteCall::write_options() const {
   BRAID_ASSIGN(WriteOptions write, parse_write_headers(transport_.head().headers));
-  write.branch = text("branch", write.branch);
+  write.branch = branch();
   write.actor = identity().actor;
   const bool is_conditional = permissions_->route->path.ends_with("/if-graph-commit");
   BRAID_TRY(apply_commit_header(header("omnigraph-if-graph-commit"), is_conditional, write));

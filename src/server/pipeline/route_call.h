@@ -54,6 +54,9 @@ class RouteCall : public Call, private ResponseChecks {
   }
   Status admit_write() override;
   Result<WriteOptions> write_options() const override;
+  std::string_view default_branch() const override {
+    return identity().branch.empty() ? Call::default_branch() : identity().branch;
+  }
   const Routes& routes() const override { return pipeline_.routes(); }
   InnerResponse dispatch(InnerRequest request) override;
   Error report(const Error& given) override;
@@ -125,6 +128,8 @@ class RouteCall : public Call, private ResponseChecks {
   void set_status(int status) { exchange_.set_status(status); }
 
  private:
+  /// Makes the handle of the request's graph, and its home branch on first use.
+  Status open_graph();
   Status send_value(Value body, int status, const net::Headers& headers, std::string_view end);
   Status identify();
   /// `name` is null if the path has none.

@@ -13,6 +13,7 @@
 #include "server/http/http_server.h"
 #include "server/http/process.h"
 #include "server/pipeline/policy_watch.h"
+#include "server/pipeline/reviewers.h"
 #include "server/pipeline/startup_gate.h"
 #include "server/pipeline/transaction_recovery.h"
 
@@ -277,6 +278,7 @@ class RunningServer {
       if (status) {
         events_.add("info", "listening", url);
         retention.start();
+        const auto queues = start_merge_queues(graphs, settings.authenticator, events_);
         run_until_stopped(policies, *reloader, pipeline, events_);
       }
     }

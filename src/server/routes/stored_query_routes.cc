@@ -67,7 +67,7 @@ Status handle_invoke(server::Call& call, bool is_conditional) {
 }
 
 Status handle_queries(server::Call& call) {
-  BRAID_TRY(call.authorise({Action::kRead, call.text("branch", "main")}));
+  BRAID_TRY(call.authorise({Action::kRead, call.branch()}));
   Value::List queries;
   const auto stored = call.served().queries.get();
   for (const auto& entry : *stored) queries.emplace_back(entry.second.description);

@@ -18,11 +18,12 @@ namespace braid::schema {
 
 enum class Metric : std::uint8_t { l2, cosine, dot };
 
-/// How a merge combines a value that both sides changed.
-enum class MergeRule : std::uint8_t { greatest, least, set_union, sum };
+/// How a merge combines a value that both sides changed. `key` combines none: it names the
+/// properties by which a merge knows a row.
+enum class MergeRule : std::uint8_t { greatest, least, set_union, sum, edits, key };
 /// In the same order. These words are stored.
-inline constexpr std::array<std::string_view, 4> kMergeRuleWords = {"greatest", "least", "union",
-                                                                    "sum"};
+inline constexpr std::array<std::string_view, 6> kMergeRuleWords = {"greatest", "least", "union",
+                                                                    "sum",      "edits", "key"};
 inline std::string_view word_of(MergeRule rule) {
   return kMergeRuleWords[static_cast<std::size_t>(rule)];
 }
@@ -111,6 +112,10 @@ struct NamedDeclaration {
   /// Whether table::validate_row() checks it.
   bool constrains_values() const { return restricts_rows() && kind != Kind::unique; }
   bool computes_vectors() const { return !embed_source.empty(); }
+  bool combines_values() const { return kind == Kind::merge && rule != MergeRule::key; }
+  bool is_merge_key() const { return kind == Kind::merge && rule == MergeRule::key; }
+  /// Whether a merge joins the rows that are equal in its properties.
+  bool identifies_rows() const { return kind == Kind::key || is_merge_key(); }
   bool is_greatest_rule() const { return kind == Kind::merge && rule == MergeRule::greatest; }
 
   friend bool operator==(const NamedDeclaration& a, const NamedDeclaration& b) {

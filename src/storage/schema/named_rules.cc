@@ -66,7 +66,7 @@ std::string_view needed_type(const NamedDeclaration& declaration,
                              const columnar::PropertyType& type) {
   using columnar::ScalarKind;
   using columnar::Shape;
-  if (declaration.is_unique()) {
+  if (declaration.is_unique() || declaration.is_merge_key()) {
     const bool fits = type.shape != Shape::list && type.shape != Shape::vector &&
                       type.kind != ScalarKind::blob && type.kind != ScalarKind::json;
     return fits ? "" : "a scalar other than Blob and Json";
@@ -77,6 +77,9 @@ std::string_view needed_type(const NamedDeclaration& declaration,
                             type.kind == ScalarKind::f64);
     if (declaration.rule == MergeRule::sum && !is_number) return "a number";
     if (declaration.rule == MergeRule::set_union && type.shape != Shape::list) return "a list";
+    const bool is_text = type.shape == Shape::scalar && type.kind == ScalarKind::string;
+    if (declaration.rule == MergeRule::edits && !is_text && type.shape != Shape::list)
+      return "a String or a list";
   }
   if (declaration.kind == NamedKind::fulltext)
     return type.kind == ScalarKind::string ? "" : "a String or [String]";
@@ -127,7 +130,12 @@ Status check_typed_properties(const NamedDeclaration& declaration,
                                        "remove the declaration",
                                        table->name, name));
       }
-      if (declaration.kind == NamedKind::merge &&
+      if (declaration.is_merge_key() && table->is_keyed()) {
+        return named_error(declaration, fmt::format("a merge knows the rows of {} by their @key; "
+                                                    "remove the declaration",
+                                                    table->name));
+      }
+      if (declaration.combines_values() &&
           is_tied(*table, declaration.is_edge, *table->property_index(name))) {
         return named_error(declaration, fmt::format("{}.{} is part of a key, of @unique or of an "
                                                     "embedding, so it cannot have a merge rule",
@@ -184,7 +192,7 @@ void attach_to_table(const NamedPointer& declaration, RecordType& type) {
   type.named.push_back(declaration);
   if (declaration->constrains_values()) type.has_named_value_constraints = true;
   if (declaration->is_greatest_rule()) type.has_greatest_rule = true;
-  if (declaration->kind == NamedKind::merge) type.has_merge_rule = true;
+  if (declaration->combines_values()) type.has_merge_rule = true;
   if (declaration->computes_vectors()) attach_embed(declaration, static_cast<NodeType&>(type));
   if (type.is_schemaless) {
     if (declaration->restricts_rows()) attach_to_label(declaration, type);
@@ -196,7 +204,8 @@ void attach_to_table(const NamedPointer& declaration, RecordType& type) {
     if (is_same(type.key) || std::ranges::any_of(type.uniques, is_same)) return;
     type.uniques.push_back(std::move(members));
     ++type.named_unique_count;
-  } else if (declaration->kind == NamedKind::range || declaration->kind == NamedKind::text) {
+  } else if (declaration->kind == NamedKind::range || declaration->kind == NamedKind::text ||
+             declaration->is_merge_key()) {
     std::vector<Member> members = members_of(*declaration, type);
     if (std::ranges::count(type.indexes, members) > 0) return;
     type.indexes.push_back(std::move(members));
@@ -213,9 +222,8 @@ void detach_from_table(const NamedPointer& gone, RecordType& type) {
       std::ranges::any_of(type.named, &NamedDeclaration::constrains_values);
   if (gone->is_greatest_rule())
     type.has_greatest_rule = std::ranges::any_of(type.named, &NamedDeclaration::is_greatest_rule);
-  if (gone->kind == NamedKind::merge)
-    type.has_merge_rule =
-        std::ranges::count(type.named, NamedKind::merge, &NamedDeclaration::kind) > 0;
+  if (gone->combines_values())
+    type.has_merge_rule = std::ranges::any_of(type.named, &NamedDeclaration::combines_values);
   const auto has_same_tuple = [&](const NamedPointer& other) {
     return gone->is_unique() && other->is_unique() && other->labels == gone->labels &&
            std::ranges::is_permutation(other->properties, gone->properties);
@@ -299,8 +307,9 @@ Status check_named(const NamedDeclaration& declaration) {
     return named_error(declaration, "a lookup index has no labels or properties; remove them");
   }
   const bool may_be_composite = declaration.is_unique() || declaration.kind == NamedKind::range ||
-                                declaration.kind == NamedKind::fulltext;
-  if (declaration.kind != NamedKind::merge || !declaration.labels.empty()) {
+                                declaration.kind == NamedKind::fulltext ||
+                                declaration.is_merge_key();
+  if (!declaration.combines_values() || !declaration.labels.empty()) {
     BRAID_TRY(check_name_list(declaration, declaration.labels,
                               declaration.is_edge ? "type" : "label",
                               is_search_index(declaration)));

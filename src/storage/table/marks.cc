@@ -249,13 +249,14 @@ std::string entry_value(const std::vector<Mark>& marks) {
 }
 
 std::string JoinEnd::encode() const {
-  return static_cast<char>((is_earlier ? 1 : 0) + (is_named ? 2 : 0)) + other_id;
+  return static_cast<char>((is_earlier ? 1 : 0) + (is_named ? 2 : 0) + (is_absorbed ? 4 : 0)) +
+         other_id;
 }
 
 JoinEnd JoinEnd::decode(std::string_view detail) {
   if (detail.empty()) return {};
   const auto flags = static_cast<std::uint8_t>(detail.front());
-  return {std::string(detail.substr(1)), (flags & 1U) != 0, (flags & 2U) != 0};
+  return {std::string(detail.substr(1)), (flags & 1U) != 0, (flags & 2U) != 0, (flags & 4U) != 0};
 }
 
 }  // namespace braid::table

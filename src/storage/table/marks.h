@@ -43,7 +43,7 @@ enum class MarkKind : std::uint8_t {
   kConfirmed,
   /// The origin changed a number by picking or reverting the commits in `detail`.
   kReplayed,
-  /// A join connected the id with the one in `detail`.
+  /// A join connected the id with the one in `detail`, or that one is its successor (JoinEnd).
   kJoined,
   /// The commit is a merge of the origin.
   kMerged,
@@ -60,7 +60,7 @@ enum class MarkKind : std::uint8_t {
   kRefreshed,
   /// `detail` has the inputs of a refresh that supply the row. Without a table it describes them.
   kSupplied,
-  /// The origin gave the node labels, or a type, for which its writer had row rules. `detail` has
+  /// The origin gave the row labels, or a type, for which its writer had row rules. `detail` has
   /// them.
   kRuled,
   /// The merge took back a change of the row, or did so because of the row. `detail` has a letter
@@ -175,6 +175,9 @@ struct JoinEnd {
   bool is_earlier = false;
   /// commit::JoinedRow::is_named.
   bool is_named = false;
+  /// The other node has absorbed the mark's node, or it is the absorbed one that had the mark's
+  /// key.
+  bool is_absorbed = false;
 
   std::string encode() const;
   static JoinEnd decode(std::string_view detail);

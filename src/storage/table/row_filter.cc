@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "base/value/derived_id.h"
 #include "storage/state/keys.h"
 #include "storage/table/schemaless_row.h"
 #include "storage/table/validators.h"
@@ -27,9 +26,8 @@ Result<bool> satisfies_rules(const Image& image, TableId table, std::string_view
 }
 
 bool has_ruled_labels(const Image& image, TableId table) {
-  const schema::Schema& types = image.schema();
-  const schema::NodeType* const nodes = types.node_type(table);
-  return image.is_restricted() && nodes != nullptr && image.notes_assignments(*nodes);
+  const schema::RecordType* const type = type_of(image.schema(), table);
+  return image.is_restricted() && type != nullptr && image.notes_assignments(*type);
 }
 
 }  // namespace
@@ -159,10 +157,8 @@ Status check_row_security(const Image& image, const RowRef& row) {
 std::string newly_ruled_labels(const Image& image, TableId table, const RowImage* before,
                                const RowImage& after) {
   std::string items;
-  if (!has_ruled_labels(image, table) ||
-      (before == nullptr && !columnar::DerivedId::parse(after.id)))
-    return items;
-  if (const schema::NodeType& type = *image.schema().node_type(table); !type.is_schemaless) {
+  if (!has_ruled_labels(image, table)) return items;
+  if (const schema::RecordType& type = *type_of(image.schema(), table); !type.is_schemaless) {
     const std::string scope = before == nullptr ? image.filter()->scope(table, nullptr) : "";
     return scope.empty() ? items : ruled_item(type.name, scope);
   }

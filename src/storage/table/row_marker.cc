@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
+#include <ranges>
 #include <set>
 
 #include "base/util/hash.h"
 #include "base/value/value_codec.h"
 #include "storage/table/change_builder.h"
+#include "storage/table/declared_keys.h"
 #include "storage/table/row_naming.h"
 #include "storage/table/schemaless_row.h"
 
@@ -95,6 +98,34 @@ Status RowMarker::mark_survivors() {
   return Unit{};
 }
 
+// Each stored node that is absorbed leads to its last survivor, and each of its keys to it.
+Result<std::vector<Mark>> RowMarker::successor_marks() const {
+  constexpr std::uint64_t kMarkBytes = 32;
+  std::vector<Mark> marks;
+  std::map<NotedRow, const NotedRow*> last;
+  std::uint64_t bytes = 0;
+  const auto add = [&](TableId table, std::uint64_t row, const std::string& id) {
+    marks.push_back({MarkKind::kJoined, table, row, {}, JoinEnd{id, true, true, true}.encode()});
+    bytes += kMarkBytes + id.size();
+  };
+  for (const auto& [survivor, absorbed] : std::views::reverse(notes_.absorptions)) {
+    const auto later = last.find(survivor);
+    const NotedRow* const successor = last[absorbed] =
+        later == last.end() ? &survivor : later->second;
+    const schema::NodeType* const type = image_->schema().node_type(absorbed.table);
+    if (type == nullptr || successor->table != absorbed.table || bytes > MarkCollector::kBytesMax)
+      continue;
+    BRAID_ASSIGN(const auto stored, image_->whole().row(absorbed.table, absorbed.id));
+    if (!stored) continue;
+    add(absorbed.table, row_mark_hash(salt(), absorbed.id), successor->id);
+    for (const DeclaredKey& key : declared_keys({type})) {
+      if (const auto values = key_values(*type, key, stored->row))
+        add(absorbed.table, alias_hash(salt(), key, *values), absorbed.id);
+    }
+  }
+  return marks;
+}
+
 Status RowMarker::finish(BuiltChanges& built) && {
   if (keeps_notes()) {
     built.notes = std::move(notes_);
@@ -103,6 +134,8 @@ Status RowMarker::finish(BuiltChanges& built) && {
     MarkCollector collector;
     for (Mark& mark : marks_) collector.add(std::move(mark));
     built.marks = std::move(collector).take();
+    BRAID_ASSIGN(std::vector<Mark> successors, successor_marks());
+    std::ranges::move(successors, std::back_inserter(built.marks));
   }
   built.uses = std::move(uses_);
   return Unit{};

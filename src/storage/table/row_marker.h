@@ -76,6 +76,7 @@ class RowMarker {
  private:
   bool keeps_notes() const { return image_->branch().value >= kPrivateFork; }
   Status mark_survivors();
+  Result<std::vector<Mark>> successor_marks() const;
 
   const Image* image_;
   FootprintBuilder uses_;

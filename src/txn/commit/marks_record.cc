@@ -49,6 +49,7 @@ std::vector<table::Mark> marks_of_joins(const std::vector<JoinedRow>& rows,
   for (const JoinedRow& row : rows) {
     const schema::RecordType* const type = table::type_of(schema, row.table);
     if (type == nullptr || type->is_keyed()) continue;  // its id holds values
+    if (row.id == row.earlier_id) continue;
     for (const bool is_earlier : {true, false}) {
       const table::JoinEnd end{is_earlier ? row.id : row.earlier_id, is_earlier, row.is_named};
       marks.push_back({.kind = table::MarkKind::kJoined,

@@ -54,7 +54,9 @@ inline std::uint64_t moved_edge_memory(std::string_view id, std::string_view nod
 std::string encode(const std::vector<MovedEdge>& edges);
 Result<std::vector<MovedEdge>> decode_moved_edges(std::string_view bytes);
 
-/// An entry of section `joined`: the commit deletes a row and inserts it with another id.
+/// An entry of section `joined`: the commit deletes a row and inserts it with another id. In a
+/// merge, a row of one side becomes that row; the ids are equal if it has only given up an
+/// identifier.
 struct JoinedRow {
   TableId table;
   std::string id;

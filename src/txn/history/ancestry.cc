@@ -222,7 +222,8 @@ Result<CommitLinks> links_of(const log::Record& record) {
   links.parents = links.meta.parents;
   if (const std::string* const merge = record.section(state::number_of(state::SectionTag::merge))) {
     BRAID_ASSIGN(const commit::MergeSource source, commit::decode_merge_source(*merge));
-    links.is_fast_forward = source.base == links.first_parent();
+    links.is_fast_forward = source.base == links.first_parent() &&
+                            record.section(state::number_of(state::SectionTag::joined)) == nullptr;
     if (links.parents.empty()) links.parents.push_back(*source.fork.head);
   }
   return links;

@@ -57,7 +57,10 @@ class AncestryIndex {
  public:
   /// Both outlive it.
   AncestryIndex(const Store& store, const manifest::Root& root)
-      : store_(store), root_(root), view_(root.view()), last_(root.position) {}
+      : AncestryIndex(store, root, root.view()) {}
+  /// `view` may have later records than the root.
+  AncestryIndex(const Store& store, const manifest::Root& root, state::StateView view)
+      : store_(store), root_(root), view_(std::move(view)), last_(root.position) {}
 
   const Store& store() const { return store_; }
   const manifest::Root& root() const { return root_; }

@@ -158,7 +158,10 @@ Result<bool> SideMarks::is_deletion(CommitPlace removal, TableId table, std::uin
   if (merge && merge->lists_deletions) return false;
   const CommitSpan at{manifest::kMainIncarnation, {removal.position.value - 1}, removal.position};
   BRAID_ASSIGN(const auto joins, index_->marks(table::MarkKind::kJoined, table, row, at));
-  if (!joins.empty() || !merge) return joins.empty();
+  const bool is_join = std::ranges::any_of(joins, [](const table::Mark& each) {
+    return !table::JoinEnd::decode(each.detail).is_absorbed;
+  });
+  if (is_join || !merge) return !is_join;
   BRAID_ASSIGN(const bool is_shared, is_in_a_base(merge->source));
   return !is_shared;
 }

@@ -9,6 +9,7 @@
 #include "base/value/derived_id.h"
 #include "base/value/value_codec.h"
 #include "storage/table/schemaless_row.h"
+#include "txn/history/successors.h"
 #include "txn/merge/moved_edges.h"
 #include "txn/merge/new_rows.h"
 #include "txn/merge/row_sight.h"
@@ -150,11 +151,11 @@ class HiddenChanges {
       BRAID_ASSIGN(const bool is_recreated, sides_.has_recreated(table_, side_, id));
       BRAID_ASSIGN(const bool is_kept, draft_.exists(table, id));
       // A join only changes an id.
-      BRAID_ASSIGN(const auto joins,
-                   sides_.reach(side_).index().marks(
-                       table::MarkKind::kJoined, table_.slot().types[kBase]->id, sides_.hash_of(id),
-                       {manifest::kMainIncarnation, {}, table::kNoLimit}));
-      if (!is_kept && joins.empty() && !(is_recreated && table_.type().is_edge))
+      const history::Reach& other = sides_.reach(opposite(side_));
+      BRAID_ASSIGN(const bool has_successor,
+                   history::Successors(other, other.lineage())
+                       .has_any(table_.slot().types[kBase]->id, sides_.hash_of(id)));
+      if (!is_kept && !has_successor && !(is_recreated && table_.type().is_edge))
         BRAID_TRY(resolve(id, rows, "asserted the row", "deleted it"));
       return Unit{};
     });

@@ -6,116 +6,11 @@
 #include <utility>
 
 #include "base/value/derived_id.h"
-#include "storage/table/effects.h"
 #include "storage/table/row_hash.h"
-#include "txn/merge/draft.h"
+#include "txn/merge/renamed_input.h"
 
 namespace braid::merge {
 namespace {
-
-using TableRow = std::pair<TableId, std::string>;
-
-/// The edges at a node in any commit of the input.
-Result<std::set<TableRow>> edges_at(const MergeInput& input, const TableRow& node) {
-  std::set<TableRow> found;
-  for (const schema::TypeRef type : schema::types_of(input.schema())) {
-    for (const state::Direction end : {state::Direction::kOut, state::Direction::kIn}) {
-      if (!type.is_edge || end_table(input.schema(), type, end) != node.first) continue;
-      const auto add = [&](const table::AdjacentEdge& edge) -> Status {
-        found.emplace(type->id, edge.id);
-        return Unit{};
-      };
-      for (const history::CommitView* const commit : input.commits()) {
-        if (table::type_of(commit->image.schema(), type->id) != nullptr)
-          BRAID_TRY(commit->image.edges(type->id, node.second, end, add));
-      }
-    }
-  }
-  return found;
-}
-
-/// An input as it would be after a join.
-class RenamedInput final : public MergeInput {
- public:
-  explicit RenamedInput(const history::Store& store, const MergeInput& original)
-      : original_(original), memory_(store) {}
-
-  Status rename(const std::map<TableRow, std::string>& ids) {
-    std::map<TableId, std::set<std::string>> affected;
-    for (const auto& [row, id] : ids) {
-      affected[row.first].insert(row.second);
-      BRAID_ASSIGN(const auto edges, edges_at(original_, row));
-      for (const TableRow& edge : edges) affected[edge.first].insert(edge.second);
-    }
-    const auto new_id = [&](TableId table, const std::string& id) {
-      const auto found = ids.find({table, id});
-      return found == ids.end() ? id : found->second;
-    };
-    for (const schema::TypeRef type : schema::types_of(schema())) {
-      for (const std::string& id : affected[type->id]) {
-        BRAID_ASSIGN(MaybeRow row, original_.row(type->id, id));
-        if (!row) continue;
-        if (type.is_edge) {
-          row->src = new_id(schema().from_type(*type.edge()).id, row->src);
-          row->dst = new_id(schema().to_type(*type.edge()).id, row->dst);
-        }
-        BRAID_ASSIGN(const auto key, table::key_id(*type.record, *row));
-        row->id = key.value_or(new_id(type->id, id));
-        BRAID_TRY(memory_.grow(2 * memory_of(*row)));
-        if (type.is_edge) {
-          leaving_[{type->id, row->src}].push_back(row->id);
-          arriving_[{type->id, row->dst}].push_back(row->id);
-        }
-        if (row->id != id) renamed_.push_back({type->id, row->id, id});
-        rows_.try_emplace({type->id, id});
-        rows_[{type->id, row->id}] = row;
-      }
-    }
-    return Unit{};
-  }
-
-  const std::map<TableRow, MaybeRow>& replaced() const { return rows_; }
-  const std::vector<commit::JoinedRow>& renamed() const { return renamed_; }
-
-  const std::shared_ptr<const schema::Catalog>& catalog() const override {
-    return original_.catalog();
-  }
-  std::vector<const history::CommitView*> commits() const override { return original_.commits(); }
-
-  Result<MaybeRow> row(TableId table, const std::string& id) const override {
-    if (const auto found = rows_.find({table, id}); found != rows_.end()) return found->second;
-    return original_.row(table, id);
-  }
-
-  Result<std::vector<std::string>> edges_from(TableId table,
-                                              const std::string& node) const override {
-    return with_moved_edges(original_.edges_from(table, node), leaving_, {table, node});
-  }
-
-  Result<std::vector<std::string>> edges_to(TableId table, const std::string& node) const override {
-    return with_moved_edges(original_.edges_to(table, node), arriving_, {table, node});
-  }
-
- private:
-  using EdgeLists = std::map<TableRow, std::vector<std::string>>;
-
-  Result<std::vector<std::string>> with_moved_edges(Result<std::vector<std::string>> stored,
-                                                    const EdgeLists& moved,
-                                                    const TableRow& node) const {
-    BRAID_ASSIGN(std::vector<std::string> ids, std::move(stored));
-    std::erase_if(ids, [&](const std::string& id) { return rows_.contains({node.first, id}); });
-    if (const auto found = moved.find(node); found != moved.end())
-      ids.insert(ids.end(), found->second.begin(), found->second.end());
-    return ids;
-  }
-
-  const MergeInput& original_;
-  history::Charge memory_;
-  std::map<TableRow, MaybeRow> rows_;
-  std::vector<commit::JoinedRow> renamed_;
-  EdgeLists leaving_;
-  EdgeLists arriving_;
-};
 
 history::Lineage lineage_of_input(const MergeInput& commit) {
   return history::lineage_of(commit.commits().front()->branch);
@@ -240,6 +135,7 @@ Status JoinedInputs::add_entity(const TypeSlot* slot, const std::string& id) {
                                                 : Result<bool>(false));
         if ((!is_ours && !is_theirs) || is_ignored) continue;
         const table::JoinEnd end = table::JoinEnd::decode(mark.detail);
+        if (end.is_absorbed) continue;  // identity_joins.h follows it
         entity.joins.insert(end.is_earlier ? Join{own, end.other_id, mark.origin}
                                            : Join{end.other_id, own, mark.origin});
         entity.has_named_pairs = entity.has_named_pairs || end.is_named;
@@ -301,7 +197,7 @@ Result<bool> JoinedInputs::is_changed(Side side, const TypeSlot& slot,
   std::set<std::pair<const TypeSlot*, std::string>> compared{{&slot, id}};
   for (const Side each : {kBase, side}) {
     BRAID_ASSIGN(const auto edges, edges_at(commits_.of(each), {slot.types[each]->id, id}));
-    for (const TableRow& edge : edges) compared.emplace(slot_of(each, edge.first), edge.second);
+    for (const RowId& edge : edges) compared.emplace(slot_of(each, edge.first), edge.second);
   }
   for (const auto& [table, row] : compared) {
     BRAID_TRY(index_.store().step_row());
@@ -337,7 +233,7 @@ Result<std::string> JoinedInputs::choose_id(const Entity& entity) const {
 }
 
 Result<const MergeInput*> JoinedInputs::rename(const MergeInput& input, Side side) {
-  std::map<TableRow, std::string> ids;
+  std::map<RowId, std::string> ids;
   bool has_named_pairs = false;
   for (const Entity& entity : entities_) {
     if (entity.chosen_id.empty()) continue;
@@ -353,7 +249,9 @@ Result<const MergeInput*> JoinedInputs::rename(const MergeInput& input, Side sid
   }
   if (ids.empty()) return &input;
   auto renamed = std::make_unique<RenamedInput>(index_.store(), input);
-  BRAID_TRY(renamed->rename(ids));
+  BRAID_TRY(renamed->rename(ids, [](auto, auto&, auto, table::RowImage moved) {
+    return Result<table::RowImage>(std::move(moved));
+  }));
   for (const auto& [row, image] : renamed->replaced()) affected_[row.first].insert(row.second);
   for (const commit::JoinedRow& row : renamed->renamed()) {
     if (side != kBase) renamed_.insert({row.table, row.id, row.earlier_id, has_named_pairs});

@@ -4,7 +4,7 @@
 // If A joined B on one side and C on the other, all three are one Ann. An input may have her under
 // any of these ids, which would look like deletions and insertions. So each input is read as if it
 // had one of them: that of ours, unless a join of theirs has replaced it. If an input has two of
-// the ids, none is replaced, and changes to them conflict like any others.
+// the ids, none is replaced here (see identity_joins.h).
 // Threads: one.
 #pragma once
 

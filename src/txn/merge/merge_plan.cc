@@ -98,7 +98,8 @@ class MergedHeads {
         index_(store, *ours.root),
         changes_(store, *ours.root),
         joined_(index_, changes_),
-        bases_(index_, changes_, has_sum_rule(ours_.schema()) || has_sum_rule(theirs_.schema())) {}
+        bases_(index_, changes_,
+               has_additive_rule(ours_.schema()) || has_additive_rule(theirs_.schema())) {}
 
   Result<MergePlan> plan(const std::vector<manifest::CommitRef>& bases, const Decisions& decisions,
                          const PlanContext& context, FindCorrection find_correction,
@@ -245,7 +246,8 @@ Result<MergePlan> plan_merge_of(const history::Store& store, const history::Comm
         {.kind = table::MarkKind::kFootprint, .detail = encode(table::CommitFootprint())});
     return plan;
   }
-  if (base == target.branch.head) plan.result.outcome = MergeResult::Outcome::kFastForward;
+  if (base == target.branch.head && plan.commit->joined.empty())
+    plan.result.outcome = MergeResult::Outcome::kFastForward;
   if (plan.commit->bulk != nullptr) plan.commit->bases = heads;
   plan.commit->merge = commit::MergeSource{theirs->branch, base, {}};
   plan.commit->fits_head = [&store, source,

@@ -67,8 +67,8 @@ Result<MergePlan> plan_merge_of(const history::Store& store, const history::Comm
                                 FindCorrection find_correction);
 
 /// Applies the change from `from` to `to` to the head of a branch, as a revert or cherry-pick does.
-/// Only the merge rule `sum` applies: `greatest` would cancel a revert. `replay` names the commit
-/// for the marks of the numbers that change. A sum that already has that change conflicts.
+/// Only the rules `sum` and `edits` apply: `greatest` would cancel a revert. `replay` names the
+/// commit for the marks of the numbers that change. A sum that already has that change conflicts.
 Result<MergePlan> plan_replay(const history::Store& store, const history::CommitView& target,
                               const history::CommitView& from, const history::CommitView& to,
                               const table::Replay& replay, const Decisions& decisions,

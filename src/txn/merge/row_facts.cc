@@ -30,7 +30,7 @@ class FactFinder {
   /// Whether any row of the table can have facts.
   Result<bool> prepare() {
     const schema::RecordType& type = *table_.type().record;
-    if (has_sum_rule(type)) {
+    if (has_additive_rule(type)) {
       BRAID_ASSIGN(wants_replays_, either_may_have(MarkKind::kReplayed));
       wants_replays_ = wants_replays_ || sides_.history.replay.has_value();
     }

@@ -34,6 +34,8 @@ struct CorrectedSides {
   const MergedTables& tables;
   const SideHistory& history;
   SideChanges& changes;
+  /// IdentityJoins::survivors(). May be null.
+  const std::set<RowId>* survivors = nullptr;
   /// What the methods below have read.
   struct Cache {
     Sides<std::optional<SideFootprints>> footprints = {};

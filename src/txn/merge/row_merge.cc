@@ -15,6 +15,7 @@
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/merge_rules.h"
+#include "txn/merge/merged_edits.h"
 #include "txn/merge/row_cells.h"
 #include "txn/merge/schemaless_columns.h"
 #include "txn/merge/vector_cells.h"
@@ -61,7 +62,7 @@ class RowMerger {
   Result<MaybeRow> run() && {
     if (rivals_.empty() && rows_[kTheirs] == rows_[kBase]) return std::move(rows_[kOurs]);
     const bool are_equal = rows_[kTheirs] == rows_[kOurs];
-    if (are_equal && !has_number(rows_[kOurs]) && (facts_ == nullptr || !rows_[kOurs]))
+    if (are_equal && !has_amount(rows_[kOurs]) && (facts_ == nullptr || !rows_[kOurs]))
       return std::move(rows_[kOurs]);
     if (rivals_.empty() && rows_[kOurs] == rows_[kBase]) return std::move(rows_[kTheirs]);
     type_name_ = table_.type_name(rows_);
@@ -80,9 +81,7 @@ class RowMerger {
           is_ruled ? "both sides put the node under a row rule, so only one side's values and new "
                      "edges can stay"
                    : "the two sides' rows differ";
-      const auto kind = rows_[kBase] ? MergeConflict::Kind::kDivergentUpdate
-                                     : MergeConflict::Kind::kDivergentInsert;
-      return std::move(rows_[winner_of(report(kind, nullptr, message))]);
+      return std::move(rows_[winner_of(report(divergence(), nullptr, message))]);
     }
     return facts_ != nullptr && facts_->is_recreated ? merge_recreated() : merge_cells();
   }
@@ -120,7 +119,10 @@ class RowMerger {
     if (declaring_ == nullptr || cell.size() > 1) return {};
     std::set<schema::MergeRule> rules =
         rules_of_column(type, columns_ ? &*columns_ : nullptr, column, *declaring_, labels_);
-    if (facts_ != nullptr && facts_->is_recreated) rules.erase(schema::MergeRule::sum);
+    if (facts_ != nullptr && facts_->is_recreated) {
+      rules.erase(schema::MergeRule::sum);
+      rules.erase(schema::MergeRule::edits);
+    }
     return rules;
   }
 
@@ -173,9 +175,10 @@ class RowMerger {
       if (side == kOurs) copy_cell(*rows_[kTheirs], merged, cell);
       return std::nullopt;
     }
-    if (facts_ != nullptr && facts_->repeats_a_commit &&
-        rules_for(cell).contains(schema::MergeRule::sum))
-      return "the sum would count one commit twice, because it was picked or reverted";
+    if (facts_ != nullptr && facts_->repeats_a_commit && adds_changes(cell)) {
+      return fmt::format("the {} would count one commit twice, because it was picked or reverted",
+                         rules_for(cell).contains(schema::MergeRule::sum) ? "sum" : "list");
+    }
     if (is_computed_by_both(cell))
       return "both sides computed the value from its earlier one, so it has the work of only one";
     if (combine(cell, merged)) return std::nullopt;
@@ -187,11 +190,21 @@ class RowMerger {
                         : "both sides inserted the row with different values";
   }
 
-  bool has_number(const MaybeRow& row) const {
+  bool has_amount(const MaybeRow& row) const {
     return row && std::ranges::any_of(table_.type()->is_schemaless
                                           ? table::schemaless_properties(*row).values
                                           : row->values,
-                                      is_number);
+                                      [this](const Value& value) { return may_add(value); });
+  }
+
+  bool may_add(const Value& value) const {
+    return declaring_ != nullptr && may_be_additive(*declaring_, value);
+  }
+
+  bool adds_changes(const Cell& cell) const {
+    return std::ranges::any_of(rules_for(cell), [&](schema::MergeRule rule) {
+      return is_additive(rule, rows_[kOurs]->values[cell.front().property]);
+    });
   }
 
   /// Rows of two tables that only happen to have the same key.
@@ -244,13 +257,57 @@ class RowMerger {
                                          : table_.cell_value(row, cell);
   }
 
+  MergeConflict::Kind divergence() const {
+    return rows_[kBase] ? MergeConflict::Kind::kDivergentUpdate
+                        : MergeConflict::Kind::kDivergentInsert;
+  }
+
+  /// Each inserted row of a typed table has started from the default.
+  Value base_value(std::size_t column) const {
+    if (rows_[kBase]) return rows_[kBase]->values[column];
+    return columns_ ? Value() : table_.type()->properties[column].default_value;
+  }
+
+  /// Each dispute is a conflict of its own, whose resolution replaces only its sentences.
+  Status settle_sentences(const Cell& cell, table::RowImage& merged) {
+    const std::size_t column = cell.front().property;
+    const Value base = base_value(column);
+    Status status = Unit{};
+    const auto settle = [&](const Sides<std::string>& versions) {
+      const auto resolution = conflicts_.report(
+          {{},
+           divergence(),
+           type_name_,
+           table_.type().is_edge,
+           id_,
+           cell_name(cell),
+           versions[kBase],
+           versions[kOurs],
+           versions[kTheirs],
+           "both sides changed these sentences differently; the rest of the text merges" +
+               table_.pair_note()},
+          table_.type()->id);
+      if (!resolution || resolution->choice != ConflictResolution::Choice::kValue)
+        return versions[winner_of(resolution)];
+      if (const auto* const text = resolution->value.as<std::string>()) return *text;
+      status = Error(ErrorCode::type_error, "only a text can replace the sentences in dispute")
+                   .with("conflict", resolution->conflict)
+                   .with("remedy", "give a text; an empty one removes them");
+      return std::string();
+    };
+    if (const auto texts =
+            edited_texts(base, rows_[kOurs]->values[column], rows_[kTheirs]->values[column]))
+      merged.values[column] = merge_sentences(*texts, settle);
+    return status;
+  }
+
   Status merge_cell(const Cell& cell, table::RowImage& merged) {
+    has_disputed_sentences_ = false;
     const std::optional<std::string> message = conflict_in(cell, merged);
     if (!message) return Unit{};
+    if (has_disputed_sentences_) return settle_sentences(cell, merged);
     const std::optional<ConflictResolution> resolution =
-        report(rows_[kBase] ? MergeConflict::Kind::kDivergentUpdate
-                            : MergeConflict::Kind::kDivergentInsert,
-               &cell, message->c_str());
+        report(divergence(), &cell, message->c_str());
     if (resolution && resolution->choice == ConflictResolution::Choice::kValue &&
         cell.size() == 1) {
       const std::size_t property = cell.front().property;
@@ -280,23 +337,20 @@ class RowMerger {
       return is_same;
     const Value& ours = rows_[kOurs]->values[column];
     const Value& theirs = rows_[kTheirs]->values[column];
-    if (is_same && !is_number(ours)) return true;
-    Value base;
-    if (rows_[kBase]) {
-      base = rows_[kBase]->values[column];
-    } else if (!columns_) {
-      base = type.properties[column].default_value;  // each inserted row has started from it
-    }
+    if (is_same && !(may_add(ours) && adds_changes(cell))) return true;
+    const Value base = base_value(column);
     CombinedProperty subject{type_name_, table_.type().is_edge, cell_name(cell)};
     const std::set<schema::MergeRule> rules = rules_for(cell);
-    const bool is_sum = rules.contains(schema::MergeRule::sum);
-    if (is_same && !is_sum) return true;
+    const bool applies_changes =
+        rules.contains(schema::MergeRule::sum) || rules.contains(schema::MergeRule::edits);
     if (columns_ && subject.property == kLiteralsProperty && rivals_.empty())
       return merge_members(base, ours, theirs, merged.values[column]);
-    if (rules.size() != 1 || (conflicts_.is_replay() && !(is_sum && rows_[kBase])) ||
+    if (rules.size() != 1 || (conflicts_.is_replay() && !(applies_changes && rows_[kBase])) ||
         std::ranges::any_of(rivals_, disputes_base))
       return false;
     const std::optional<Value> result = apply_rule(*rules.begin(), base, ours, theirs);
+    has_disputed_sentences_ =
+        !result && rules.contains(schema::MergeRule::edits) && edited_texts(base, ours, theirs);
     if (!result) return false;
     merged.values[column] = *result;
     subject.rule = schema::word_of(*rules.begin());
@@ -341,6 +395,8 @@ class RowMerger {
   /// For each side, a property with the rule GREATEST in which it wins.
   Sides<std::string> later_time_;
   std::string type_name_;
+  /// The rule EDITS has merged the present cell but for some sentences.
+  bool has_disputed_sentences_ = false;
   /// Of a schemaless row, on either side.
   std::vector<std::string> labels_;
   /// Set while the rows of a schemaless table have one column for each label and property.

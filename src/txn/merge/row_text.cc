@@ -10,8 +10,10 @@
 
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
+#include "storage/table/declared_keys.h"
 #include "storage/table/effects.h"
 #include "storage/table/schemaless_row.h"
+#include "txn/merge/lost_identifiers.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/new_rows.h"
 #include "txn/merge/row_sight.h"
@@ -20,7 +22,8 @@
 namespace braid::merge {
 namespace {
 
-/// The values of its key and unique constraints, and its name. Without those, up to three others.
+/// The values of its keys and unique constraints, and its name. Without those its `id`, or else up
+/// to three others that a person can read.
 std::string element_text(const schema::RecordType& type, const table::RowImage& row) {
   constexpr std::size_t kValueBytesMax = 60;
   std::set<std::string_view> telling{"name", "title"};
@@ -35,12 +38,19 @@ std::string element_text(const schema::RecordType& type, const table::RowImage& 
   for (const auto& members : type.uniques) {
     if (table::unique_tuple(type, members, row)) add(members);
   }
+  for (const auto& key : type.named) {
+    if (key->is_merge_key() && table::key_values(type, {key->labels.front(), key->properties}, row))
+      telling.insert(key->properties.begin(), key->properties.end());
+  }
   const auto values = plain_values(type, row);
-  const bool has_telling =
-      std::ranges::any_of(telling, [&](auto name) { return values.contains(name); });
+  const auto is_present = [&](std::string_view name) { return values.contains(name); };
+  if (std::ranges::none_of(telling, is_present) && is_present("id") && !is_uuid(*values.at("id")))
+    telling.insert("id");
+  const bool has_telling = std::ranges::any_of(telling, is_present);
   std::vector<std::string> shown;
   for (const auto& [name, value] : values) {
-    const bool is_simple = value->is<std::string>() || is_number(*value);
+    const bool is_simple = (value->is<std::string>() || is_number(*value)) &&
+                           (values.size() <= 3 || (!name.starts_with('_') && !is_uuid(*value)));
     if (has_telling ? !telling.contains(name) : !is_simple || shown.size() == 3) continue;
     std::string text;
     columnar::append_json(text, *value);
@@ -174,7 +184,8 @@ Status describe_conflicts(const history::Store& store, const MergeInputs& inputs
                           const MergedTables& tables, Conflicts& conflicts) {
   const ConflictDescriber describer(store, inputs, tables);
   for (const auto& [index, table] : conflicts.tables()) {
-    BRAID_TRY(describer.describe(tables.at(table), conflicts.is_replay(), conflicts.at(index)));
+    if (const auto found = tables.find(table); found != tables.end())
+      BRAID_TRY(describer.describe(found->second, conflicts.is_replay(), conflicts.at(index)));
   }
   return Unit{};
 }

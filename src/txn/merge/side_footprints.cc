@@ -147,10 +147,7 @@ std::string NamedTable::name(const Sides<MaybeRow>& rows, table::CellName cell) 
 
 std::optional<schema::MergeRule> NamedTable::rule(const Sides<MaybeRow>& rows,
                                                   table::CellName cell) const {
-  const auto is_rule = [](const auto& named) {
-    return named->kind == schema::NamedDeclaration::Kind::merge;
-  };
-  if (std::ranges::none_of(type_->named, is_rule)) return std::nullopt;
+  if (!type_->has_merge_rule) return std::nullopt;
   std::vector<std::string> labels;
   for (const MaybeRow& row : rows) {
     if (row && type_->is_schemaless)
@@ -170,6 +167,7 @@ bool reads_cell(const table::RowUse& use, table::CellName cell,
                 std::optional<schema::MergeRule> rule) {
   using table::RowUse;
   const RowUse::Cell own = use.cell(cell);
+  if (rule == schema::MergeRule::edits && own.is_set()) return false;
   if (own.has(RowUse::kRelative)) {
     return !rule || own.has(RowUse::kRead) ||
            (rule == schema::MergeRule::sum && own.has(RowUse::kTested));

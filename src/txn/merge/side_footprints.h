@@ -88,7 +88,8 @@ using NamedTables = std::map<TableId, NamedTable>;
 NamedTables named_tables(const schema::Schema& schema);
 
 /// Whether the write relied on a cell. That a cell with a rule was set from itself does not count,
-/// unless a sum was tested.
+/// unless a sum was tested. Whoever edits a text under EDITS has read it, which does not count
+/// either.
 bool reads_cell(const table::RowUse& use, table::CellName cell,
                 std::optional<schema::MergeRule> rule);
 

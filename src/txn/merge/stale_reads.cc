@@ -118,6 +118,9 @@ class StaleReadFinder {
     Change change{id, sides_.names(id.first), std::move(entries)};
     BRAID_ASSIGN(change.rows, sides_.tables.at(id.first).rows(id.second));
     if (change.rows[other_] == change.rows[kBase]) return Unit{};
+    // A declared key says that it is all one whether a write finds the row or creates it.
+    if (!change.rows[kBase] && sides_.survivors != nullptr && sides_.survivors->contains(id))
+      return Unit{};
     BRAID_ASSIGN(change.merged, draft_.peek(id.first, id.second));
     if (!disputes_.conflicts().empty() && !disputes_.is_twin(id)) remove_lost_changes(change);
     const table::RowImage* const before = pointer_to(change.rows[kBase]);

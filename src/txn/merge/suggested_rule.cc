@@ -110,6 +110,12 @@ bool may_be_set(const Value& value) {
          });
 }
 
+bool has_sentences(const Value& value) {
+  const auto* const text = value.as<std::string>();
+  return text != nullptr && text->find(' ') != std::string::npos &&
+         (text->find(". ") != std::string::npos || text->find('\n') != std::string::npos);
+}
+
 std::optional<schema::MergeRule> likely_rule(const MergeConflict& conflict) {
   const NameWords name(conflict.property);
   if (may_be_set(conflict.ours) && may_be_set(conflict.theirs)) return schema::MergeRule::set_union;
@@ -118,6 +124,8 @@ std::optional<schema::MergeRule> likely_rule(const MergeConflict& conflict) {
                ? schema::MergeRule::least
                : schema::MergeRule::greatest;
   }
+  if (has_sentences(conflict.ours) && has_sentences(conflict.theirs))
+    return schema::MergeRule::edits;
   if (is_counter(name, conflict)) return schema::MergeRule::sum;
   return std::nullopt;
 }

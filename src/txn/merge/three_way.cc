@@ -14,6 +14,7 @@
 #include "txn/merge/carried_footprints.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/hidden_changes.h"
+#include "txn/merge/identity_joins.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/replacements.h"
 #include "txn/merge/restored_edges.h"
@@ -35,7 +36,7 @@ std::map<std::string, Value> numbers_in(const schema::RecordType& type,
   const std::vector<Value>& values = fields != nullptr ? fields->values : row.values;
   std::map<std::string, Value> numbers;
   for (std::size_t i = 0; i < values.size(); ++i) {
-    if (is_number(values[i]))
+    if (may_be_additive(type, values[i]))
       numbers[fields != nullptr ? fields->names[i] : type.properties[i].name] = values[i];
   }
   return numbers;
@@ -47,6 +48,7 @@ class ThreeWay {
       : store_(sides.changes.store()),
         ours_(*sides.inputs.ours->commits().front()),
         theirs_(*sides.inputs.theirs->commits().front()),
+        given_(sides.inputs),
         inputs_(sides.inputs),
         joined_(sides.joined != nullptr && !sides.joined->affected().empty() ? sides.joined
                                                                              : nullptr),
@@ -57,16 +59,12 @@ class ThreeWay {
         context_(context),
         sight_(store_, inputs_) {}
 
-  /// `denied` if the proposer's side changes a hidden row, or if a join or a revert reaches one.
+  /// `denied` if the proposer's side changes a hidden row, or if a revert reaches one.
   Status check_proposer() const {
     if (!sight_.is_restricted()) return Unit{};
     BRAID_TRY(sight_.check_proposal());
     if (correction_ != nullptr) {
       for (const auto& [table, id] : correction_->rows) BRAID_TRY(sight_.require(table, id));
-    }
-    if (joined_ == nullptr) return Unit{};
-    for (const auto& [table, ids] : joined_->affected()) {
-      for (const std::string& id : ids) BRAID_TRY(sight_.require(table, id));
     }
     return Unit{};
   }
@@ -77,28 +75,66 @@ class ThreeWay {
     const IdSupply supply{
         std::max(ours_.root->catalogs->next_id(), theirs_.version().catalog->next_id()),
         ours_.version().previous.get()};
+    inputs_ = given_;
     BRAID_ASSIGN(const MergedSchema merged,
                  merge_schemas(inputs_, changes_, relaxed_, relaxed_names_, supply, conflicts));
+    const MergedTables unjoined = tables_of_result(merged, given_);
+    const CorrectedSides sides{given_, unjoined, history_, changes_};
+    std::optional<IdentityJoins> joins;
+    if (!history_.replay && !decisions.is_refresh)
+      BRAID_TRY(joins.emplace(sides, joined_, conflicts).run());
+    BRAID_TRY(adopt_joins(joins ? &*joins : nullptr));
+    return merge_tables(merged, tables_of_result(merged, inputs_), joins ? &*joins : nullptr,
+                        conflicts, decisions);
+  }
+
+ private:
+  /// `joins` may be null.
+  Status adopt_joins(const IdentityJoins* joins) {
+    affected_.clear();
+    renamed_.clear();
+    if (joins != nullptr) {
+      inputs_ = joins->inputs();
+      affected_ = joins->affected();
+      renamed_ = joins->joined();
+    }
+    if (joined_ != nullptr) {
+      for (const auto& [table, ids] : joined_->affected())
+        affected_[table].insert(ids.begin(), ids.end());
+      renamed_.insert(joined_->renamed().begin(), joined_->renamed().end());
+    }
+    for (const auto& [table, ids] : affected_) {
+      for (const std::string& id : ids) BRAID_TRY(sight_.require(table, id));
+    }
+    return Unit{};
+  }
+
+  Result<std::optional<ThreeWayResult>> merge_tables(const MergedSchema& merged,
+                                                     const MergedTables& tables,
+                                                     const IdentityJoins* joins,
+                                                     Conflicts& conflicts,
+                                                     const Decisions& decisions) {
     const std::shared_ptr<const schema::Catalog>& catalog = merged.catalog;
-    const MergedTables tables = tables_of_result(merged, inputs_);
-    const CorrectedSides sides{inputs_, tables, history_, changes_};
+    const CorrectedSides sides{inputs_, tables, history_, changes_,
+                               joins != nullptr ? &joins->survivors() : nullptr};
     history::Charge fact_memory(store_);
     BRAID_ASSIGN(inputs_.facts, find_row_facts(sides, fact_memory));
     if (decisions.is_repeatable && history_.is_merge())
       BRAID_TRY(check_untouched(sides, catalog->schema()));
     Outcome outcome;
-    const Resolve resolve = [&](Draft& rows) {
+    const Resolve resolve = [&](Draft& rows) -> Result<std::optional<Deadlock>> {
+      if (joins != nullptr) BRAID_TRY(joins->resolve_ambiguous(sides, rows));
       return apply_rules(sides, decisions, rows, conflicts, outcome);
     };
     std::shared_ptr<BulkMerge> bulk;
     BRAID_ASSIGN(const std::uint64_t affected, rows_affected_by_schema(inputs_, merged));
     // A bulk merge reads the stored rows, with their stored ids.
-    if (joined_ == nullptr && (is_large_ || affected > context_.small.rows_max)) {
+    if (affected_.empty() && (is_large_ || affected > context_.small.rows_max)) {
       BRAID_ASSIGN(bulk, BulkMerge::open(store_, inputs_, merged, conflicts, context_.progress));
     }
     Draft draft(store_, ours_.image, catalog->schema());
     // The commits do not show how wide the rows are.
-    if (!is_large_ && joined_ == nullptr) draft.limit_memory(write::working_bytes(store_) / 3);
+    if (!is_large_ && affected_.empty()) draft.limit_memory(write::working_bytes(store_) / 3);
     auto planned = bulk ? bulk->plan(conflicts, resolve)
                         : plan_in_memory(merged, tables, draft, conflicts, resolve);
     if (draft.is_full()) {
@@ -118,7 +154,7 @@ class ThreeWay {
     }
     BRAID_TRY(describe_conflicts(store_, inputs_, bulk ? bulk->tables() : tables, conflicts));
     ThreeWayResult result;
-    result.is_clean = conflicts.empty() && outcome.is_plain && joined_ == nullptr;
+    result.is_clean = conflicts.empty() && outcome.is_plain && affected_.empty();
     for (const auto& [id, table] : tables) {
       if (const schema::TypeRef type = table.slot().types[kTheirs])
         result.their_tables[type->id] = id;
@@ -127,6 +163,8 @@ class ThreeWay {
     if (conflicts.are_all_resolved()) {
       BRAID_ASSIGN(FinishedRows rows, finish_rows(tables, bulk.get(), draft));
       rows.built.footprint.add({{}, {}, std::move(outcome.predicates)});
+      if (joins != nullptr && !joins->joined().empty())
+        outcome.marks.push_back({table::MarkKind::kJoined});
       result.plan.result.schema = schema::list_changes(ours_.image.schema(), catalog->schema());
       result.plan.commit =
           PlannedCommit{.rows = std::move(rows),
@@ -139,7 +177,6 @@ class ThreeWay {
     return std::optional(std::move(result));
   }
 
- private:
   using Resolve = std::function<Result<std::optional<Deadlock>>(Draft&)>;
   /// What the commit needs besides the rows.
   struct Outcome {
@@ -155,7 +192,7 @@ class ThreeWay {
                                               Conflicts& conflicts, Outcome& out) const {
     Disputes disputes(sides, draft, conflicts);
     if (correction_ != nullptr && correction_->apply)
-      BRAID_TRY(correction_->apply(sides, joined_ != nullptr, draft, conflicts));
+      BRAID_TRY(correction_->apply(sides, !affected_.empty(), draft, conflicts));
     if (!history_.replay) BRAID_TRY(resolve_hidden_changes(sides, draft, conflicts));
     if (history_.is_merge()) BRAID_TRY(resolve_replacements(disputes));
     std::set<RowId> kept_nodes;
@@ -239,7 +276,7 @@ class ThreeWay {
   Status add_changed_numbers(const MergedTable& table, Draft* draft, ThreeWayResult& result) {
     const schema::RecordType& type = *table.type().record;
     if (draft == nullptr) {
-      if (!has_sum_rule(type)) return Unit{};
+      if (!has_additive_rule(type)) return Unit{};
       BRAID_ASSIGN(auto ids, changes_.candidates(inputs_, kTheirs, table.slot().types[kTheirs]));
       BRAID_ASSIGN(const auto first, ids.next());
       if (first) result.changed_numbers.emplace_back(type.id, "");
@@ -257,8 +294,7 @@ class ThreeWay {
   /// Blame needs them to find the rows in the parent that has the earlier ids.
   std::vector<commit::JoinedRow> renamed_rows(const MergedTables& tables) const {
     std::set<commit::JoinedRow> rows;
-    if (joined_ == nullptr) return {};
-    for (const commit::JoinedRow& row : joined_->renamed()) {
+    for (const commit::JoinedRow& row : renamed_) {
       const auto is_its_type = [&](schema::TypeRef type) { return type && type->id == row.table; };
       for (const auto& [id, table] : tables) {
         if (std::ranges::any_of(table.slot().types, is_its_type))
@@ -272,11 +308,9 @@ class ThreeWay {
   Result<std::set<std::string>> merge_joined_rows(const MergedTable& table, Draft& draft,
                                                   Conflicts& conflicts) const {
     std::set<std::string> ids;
-    if (joined_ == nullptr) return ids;
     for (const schema::TypeRef type : table.slot().types) {
-      const auto found = type ? joined_->affected().find(type->id) : joined_->affected().end();
-      if (found != joined_->affected().end())
-        ids.insert(found->second.begin(), found->second.end());
+      const auto found = type ? affected_.find(type->id) : affected_.end();
+      if (found != affected_.end()) ids.insert(found->second.begin(), found->second.end());
     }
     for (const std::string& id : ids) {
       BRAID_ASSIGN(BaseRow base, table.base_row(id));
@@ -330,9 +364,14 @@ class ThreeWay {
   const history::Store& store_;
   const history::CommitView& ours_;
   const history::CommitView& theirs_;
+  const MergeInputs given_;
+  /// The same after join_identities().
   MergeInputs inputs_;
-  /// Null if no row is renamed.
+  /// Null if it has renamed no row.
   const JoinedInputs* joined_;
+  /// The rows that either kind of join concerns, as JoinedInputs has them.
+  std::map<TableId, std::set<std::string>> affected_;
+  std::set<commit::JoinedRow> renamed_;
   const RowCorrection* correction_;
   SideChanges& changes_;
   const SideHistory& history_;

@@ -126,7 +126,7 @@ class MergedInput final : public MergeInput {
     // Most rows are equal, and need none of the older bases.
     if (!table.takes_from_base()) {
       BRAID_TRY(read_sides());
-      if (rows[kOurs] == rows[kTheirs] && !has_sum_rule(*table.type().record))
+      if (rows[kOurs] == rows[kTheirs] && !has_additive_rule(*table.type().record))
         return std::move(rows[kOurs]);
     }
     BRAID_ASSIGN(BaseRow base, table.base_row(id));
@@ -300,7 +300,7 @@ Result<BaseVersions> VirtualBases::versions_of(const BaseSet& set, JoinedInputs&
                  merged.error().code() != ErrorCode::schema_conflict))
     return merged;
   // Bases from before the rule were merged without it.
-  const auto has_sums = [](const MergeInput* base) { return has_sum_rule(base->schema()); };
+  const auto has_sums = [](const MergeInput* base) { return has_additive_rule(base->schema()); };
   if (!has_sums_ || std::ranges::none_of(inputs, has_sums)) return inputs;
   return Error(ErrorCode::unsupported,
                "the branches have merged each other, and the rule `sum` needs earlier merge bases "

@@ -4,20 +4,22 @@
 // Under row rules it uses no estimate or total, because those count hidden rows.
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <set>
-#include <unordered_map>
 #include <utility>
 
-#include "storage/index/secondary.h"
-#include "storage/table/index_definition.h"
+#include <fmt/format.h>
+
+#include "base/util/quoting.h"
+#include "storage/table/row_fields.h"
 #include "storage/table/schemaless_row.h"
-#include "storage/table/sort_key.h"
 #include "txn/merge/draft.h"
+#include "txn/merge/key_holders.h"
+#include "txn/merge/lost_identifiers.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/new_rows.h"
 #include "txn/revise/join.h"
-#include "txn/revise/table_sample.h"
 
 namespace braid::merge {
 namespace {
@@ -38,20 +40,28 @@ class TableSearch {
         slot(table),
         out(found),
         memory(searched.store()),
-        heads_(std::move(target_and_source)) {}
+        heads_(std::move(target_and_source)),
+        keys_(table::declared_keys(table.types[kOurs])) {
+    std::ranges::move(table::declared_keys(table.types[kTheirs]), std::back_inserter(keys_));
+  }
 
   const table::Image& target() const { return rows.image(kOurs); }
   TableId target_table() const { return slot.types[kOurs]->id; }
   bool may_hide() const { return target().may_hide(target_table()); }
-  bool is_source_small() const { return source_rows_ <= kLookedUpRowsMax; }
+  /// The merge itself joins such a row of the source, if it is a duplicate.
+  bool has_declared_key(const table::RowImage& row) const {
+    return std::ranges::any_of(keys_, [&](const table::DeclaredKey& key) {
+      return table::key_values(*slot.types[kTheirs].record, key, row).has_value();
+    });
+  }
   /// How many rows of the target each step may read.
   std::uint64_t rows_max() const { return std::min(kComparedRowsMax, 256 + (64 * source_rows_)); }
 
-  /// Call it once, first. It may stop early if the target has no new rows.
+  /// Call it once, first. It may stop early if the target has no new edges.
   Status for_each_of_source(const std::function<Status(table::RowImage&&)>& visit) {
     const auto limited = [&](table::RowImage&& row) -> Result<bool> {
       if (++source_rows_ > kComparedRowsMax) return out.is_complete = false;
-      if (source_rows_ == kLookedUpRowsMax + 1) {
+      if (slot.is_edge && source_rows_ == kLookedUpRowsMax + 1) {
         BRAID_ASSIGN(const auto writes, target_writes());
         if (writes && writes->new_rows == 0) return false;
       }
@@ -105,6 +115,7 @@ class TableSearch {
   }
 
   std::pair<history::Revision, history::Revision> heads_;
+  std::vector<table::DeclaredKey> keys_;
   std::uint64_t source_rows_ = 0;
 };
 
@@ -114,7 +125,8 @@ class DuplicateEdges {
   explicit DuplicateEdges(TableSearch& search) : search_(search), slot_(search.slot) {}
 
   Status find() {
-    BRAID_TRY(search_.for_each_of_source([&](table::RowImage&& edge) {
+    BRAID_TRY(search_.for_each_of_source([&](table::RowImage&& edge) -> Status {
+      if (search_.has_declared_key(edge)) return Unit{};
       Sides<std::vector<table::RowImage>>& edges = places_[place_of(slot_, edge)];
       return keep(std::move(edge), edges[kTheirs]);
     }));
@@ -237,217 +249,130 @@ class DuplicateEdges {
   std::uint64_t entries_left_ = 0;
 };
 
-/// Pairs the new nodes that share a label and a string or integer value, which no third node has.
+/// Looks each new node of the source up in the target, by the properties that name it.
 class DuplicateNodes {
  public:
   explicit DuplicateNodes(TableSearch& search)
-      : search_(search), slot_(search.slot), type_(*slot_.types[kOurs].record) {}
+      : search_(search),
+        slot_(search.slot),
+        type_(slot_.types[kOurs]),
+        holders_(search.rows.store(), search.target()) {}
 
   Status find() {
-    BRAID_TRY(search_.for_each_of_source([&](const table::RowImage& node) {
-      return add_of_source(in_columns(slot_, kTheirs, kOurs, node));
-    }));
-    if (!search_.is_source_small()) lookups_.clear();
-    for (const auto& [key, lookup] : lookups_) BRAID_TRY(look_up(lookup));
-    if (std::ranges::any_of(holders_, [](const auto& each) { return each.second.is_open(); }))
-      BRAID_TRY(search_without_index());
-    return report_pairs();
+    return search_.for_each_of_source([&](const table::RowImage& stored) -> Status {
+      if (search_.has_declared_key(stored)) return Unit{};
+      const table::RowImage node = in_columns(slot_, kTheirs, kOurs, stored);
+      auto labels = type_->is_schemaless ? table::labels_or_type(node) : std::vector{type_->name};
+      if (labels.empty()) labels.emplace_back();
+      for (const std::string& property : telling_properties(node)) {
+        for (const std::string& label : labels) {
+          BRAID_ASSIGN(const bool is_found, look_up(node, {label, {property}}));
+          if (is_found) return Unit{};
+        }
+      }
+      return Unit{};
+    });
   }
 
  private:
-  /// The nodes with one label and value.
-  struct Holders {
-    Sides<std::string> ids;
-    bool has_third = false;
-    bool is_looked_up = false;
+  static constexpr std::array<std::string_view, 3> kNames{"name", "title", "id"};
 
-    bool is_open() const { return !has_third && !is_looked_up; }
-  };
-  struct ValueLookup {
-    std::string property;
-    Value value;
-    /// In `holders_`.
-    std::set<std::size_t> hashes = {};
-  };
-
-  /// Calls `visit(hash, key, name, value)` for each label with each string or integer property.
-  template <class Visit>
-  void for_each_value(const table::RowImage& node, const Visit& visit) const {
-    auto labels = type_.is_schemaless ? table::labels_or_type(node) : std::vector<std::string>();
-    if (labels.empty()) labels.emplace_back();
-    for (const auto& [name, value] : plain_values(type_, node)) {
-      const bool is_integer =
-          is_number(*value) && !value->template is<double>() && !value->template is<float>();
-      if (!is_integer && !value->template is<std::string>()) continue;
-      std::string key;
-      table::append_text_key(key, name);
-      table::append_sort_key(key, *value);
-      for (const std::string& label : labels)
-        visit(std::hash<std::string>()(key + label), key, name, *value);
-    }
-  }
-
-  /// Whether one value of the property is found without reading all unflushed rows.
-  bool has_index(std::string_view property) const {
-    if (type_.is_schemaless) return true;
-    const std::size_t column = *type_.property_index(property);
-    const std::vector<schema::Member> alone{{schema::Member::Kind::property, column}};
-    const auto starts_with_it = [&](const std::vector<schema::Member>& members) {
-      return members.front() == alone.front();
-    };
-    return std::ranges::count(type_.uniques, alone) > 0 ||
-           std::ranges::any_of(type_.indexes, starts_with_it);
-  }
-
-  Status add_of_source(const table::RowImage& node) {
-    std::uint64_t bytes = 0;
-    for_each_value(node, [&](std::size_t hash, const std::string& key, std::string_view name,
-                             const Value& value) {
-      const auto [holders, is_new] = holders_.try_emplace(hash);
-      holders->second.has_third = !is_new;
-      if (!is_new) return;
-      holders->second.ids[kTheirs] = node.id;
-      bytes += kDuplicateEntryBytes;
-      if (!search_.is_source_small() || !has_index(name)) return;
-      lookups_.try_emplace(key, ValueLookup{std::string(name), value})
-          .first->second.hashes.insert(hash);
-      bytes += kDuplicateEntryBytes + (2 * key.size());
+  /// The texts and integers of a node, without those that are random or have a merge rule.
+  std::map<std::string_view, const Value*> telling_values(const table::RowImage& node) const {
+    auto values = plain_values(*type_.record, node);
+    std::erase_if(values, [](const auto& each) {
+      const Value& value = *each.second;
+      return value.is<std::string>() ? is_uuid(value) && each.first != "id"
+                                     : !is_number(value) || value.is<double>() || value.is<float>();
     });
-    return search_.memory.grow(bytes);
+    return values;
   }
 
-  Status add_of_target(const table::RowImage& node) {
-    for_each_value(node, [&](std::size_t hash, const auto&...) {
-      const auto found = holders_.find(hash);
-      if (found == holders_.end()) return;
-      std::string& id = found->second.ids[kOurs];
-      if (!id.empty() && id != node.id) found->second.has_third = true;
-      id = node.id;
-    });
-    return search_.rows.store().step_row();
+  /// Its names, or without any its first values.
+  std::vector<std::string> telling_properties(const table::RowImage& node) const {
+    const auto values = telling_values(node);
+    std::vector<std::string> names;
+    for (const std::string_view name : kNames) {
+      if (values.contains(name)) names.emplace_back(name);
+    }
+    const bool has_name = !names.empty();
+    for (const auto& entry : values) {
+      if (!has_name && names.size() < kNames.size()) names.emplace_back(entry.first);
+    }
+    return names;
   }
 
-  Status look_up(const ValueLookup& wanted) {
-    const auto is_settled = [&] {
-      return std::ranges::all_of(wanted.hashes,
-                                 [&](std::size_t hash) { return holders_.at(hash).has_third; });
-    };
-    if (is_settled()) return Unit{};
-    BRAID_TRY(search_.rows.store().step_commit());
-    const index::Lookup lookup{search_.target_table(), false, {wanted.property}, {wanted.value}};
-    BRAID_ASSIGN(const std::uint64_t estimate, count_holders(lookup));
-    // The index has only the start of a long text, which different texts may share.
-    const auto* const text = wanted.value.as<std::string>();
-    const bool is_cut =
-        text != nullptr && wanted.property.size() + text->size() + 8 > table::kIndexKeyBytesMax;
-    if (estimate > kValueHoldersMax && is_cut) return Unit{};
-    for (const std::size_t hash : wanted.hashes) {
-      holders_.at(hash).is_looked_up = true;
-      if (estimate > kValueHoldersMax) holders_.at(hash).has_third = true;  // whatever their labels
+  /// Two nodes are different if a name or a key differs. Without a name, any value counts.
+  bool are_different(const table::RowImage& one, const table::RowImage& other,
+                     bool has_name) const {
+    const auto others = telling_values(other);
+    for (const auto& [name, value] : telling_values(one)) {
+      const auto found = others.find(name);
+      const bool counts = !has_name || name == "name" || (name == "id" && !is_uuid(*value)) ||
+                          (name == "title" && !others.contains("name"));
+      if (counts && found != others.end() &&
+          table::key_bytes({value, 1}) != table::key_bytes({found->second, 1}))
+        return true;
     }
-    if (estimate == 0 || estimate > kValueHoldersMax) return Unit{};
-    return for_each_holder(lookup, [&](const table::RowImage& node) -> Result<bool> {
-      BRAID_TRY(add_of_target(node));
-      return !is_settled();
-    });
+    const table::RowFields first(*type_.record, one);
+    const table::RowFields second(*type_.record, other);
+    return std::ranges::any_of(first.kinds(search_.target().schema().bindings()),
+                               [&](const auto* kind) {
+                                 return !first.key(*kind).empty() && !second.key(*kind).empty() &&
+                                        first.key(*kind) != second.key(*kind);
+                               });
   }
 
-  /// Visits the visible nodes of the target until `visit` returns false.
-  Status for_each_holder(const index::Lookup& lookup,
-                         const std::function<Result<bool>(const table::RowImage&)>& visit) const {
-    const table::Image& image = search_.target();
-    const history::Store& store = search_.rows.store();
-    BRAID_ASSIGN(const auto cursor, index::open(image.whole(), lookup, store.fragments.indexes()));
-    for (bool goes_on = true; goes_on;) {
-      BRAID_TRY(store.step_row());
-      BRAID_ASSIGN(const auto match, cursor->next());
-      if (!match) break;
-      BRAID_ASSIGN(const auto node, image.whole().read(search_.target_table(), match->pointer));
-      BRAID_ASSIGN(const bool is_visible, image.is_visible(search_.target_table(), node.row));
-      if (!is_visible) continue;
-      BRAID_ASSIGN(goes_on, visit(node.row));
+  Result<bool> look_up(const table::RowImage& node, const table::DeclaredKey& key) {
+    const std::string& property = key.properties.front();
+    const bool has_name = std::ranges::count(kNames, property) > 0;
+    const std::vector values{table::property_named(*type_.record, node, property)};
+    const std::string sought = key.label + property + table::key_bytes(values);
+    if (common_.contains(sought)) return false;
+    BRAID_ASSIGN(const auto found, holders_.find(type_, key, values, kValueHoldersMax + 1));
+    if (found.size() > kValueHoldersMax && !has_name) {
+      common_.insert(sought);
+      return false;
     }
-    return Unit{};
+    for (const table::RowImage& holder : found) {
+      if (holder.id == node.id || are_different(node, holder, has_name)) continue;
+      BRAID_ASSIGN(const MaybeRow is_new, search_.rows.find(slot_, kOurs, holder.id));
+      BRAID_ASSIGN(const MaybeRow kept,
+                   search_.rows.input(kTheirs).brief_row(slot_.types[kTheirs]->id, holder.id));
+      if (!is_new && !kept) continue;  // the source has replaced it
+      BRAID_TRY(search_.rows.report(slot_, holder.id, node.id, search_.out));
+      if (has_name && !key.label.empty()) suggest(key);
+      return true;
+    }
+    return false;
   }
 
-  /// Roughly, or any number above kValueHoldersMax.
-  Result<std::uint64_t> count_holders(const index::Lookup& lookup) const {
-    if (!search_.may_hide()) {
-      return index::estimate(search_.target().whole(), lookup,
-                             search_.rows.store().fragments.indexes());
-    }
-    std::uint64_t count = 0;
-    BRAID_TRY(for_each_holder(lookup, [&](const table::RowImage&) -> Result<bool> {
-      return ++count <= kValueHoldersMax;
-    }));
-    return count;
-  }
-
-  /// Reads the target's new rows if they are few. A sample of the table then shows which values
-  /// are common, or, if it is the whole table, makes up for the new rows.
-  Status search_without_index() {
-    BRAID_ASSIGN(const auto writes, search_.target_writes());
-    if (writes && writes->new_rows == 0) return Unit{};
-    bool reads_new_rows = writes ? writes->rows <= search_.rows_max() : search_.may_hide();
-    if (reads_new_rows) {
-      std::uint64_t count = 0;
-      BRAID_TRY(search_.rows.for_each(slot_, kOurs, [&](table::RowImage&& node) -> Result<bool> {
-        BRAID_TRY(add_of_target(node));
-        return reads_new_rows = ++count <= search_.rows_max();
-      }));
-      const auto may_pair = [](const auto& each) {
-        return each.second.is_open() && !each.second.ids[kOurs].empty();
-      };
-      if (reads_new_rows && std::ranges::none_of(holders_, may_pair)) return Unit{};
-    }
-    BRAID_ASSIGN(const bool is_whole,
-                 visit_sample(search_.target(), search_.target_table(), search_.rows_max(),
-                              [&](const table::RowImage& node) { return add_of_target(node); }));
-    if (!is_whole && !reads_new_rows) search_.out.is_complete = false;
-    return Unit{};
-  }
-
-  /// Those that share the most values first.
-  Status report_pairs() {
-    std::map<Sides<std::string>, int> scores;
-    for (const auto& [hash, holders] : holders_) {
-      if (!holders.has_third && !holders.ids[kOurs].empty()) ++scores[holders.ids];
-    }
-    std::multimap<int, const Sides<std::string>*, std::greater<>> ranked;
-    for (const auto& [ids, score] : scores) ranked.emplace(score, &ids);
-    std::set<std::string_view> listed;
-    for (const auto& [score, ids] : ranked) {
-      const std::string& ours = (*ids)[kOurs];
-      const std::string& theirs = (*ids)[kTheirs];
-      if (listed.contains(ours) || listed.contains(theirs)) continue;
-      BRAID_TRY(search_.rows.store().step_row());
-      BRAID_ASSIGN(const MaybeRow new_row, search_.rows.find(slot_, kOurs, ours));
-      if (!new_row) continue;
-      listed.insert({ours, theirs});
-      BRAID_TRY(search_.rows.report(slot_, ours, theirs, search_.out));
-    }
-    return Unit{};
+  void suggest(const table::DeclaredKey& key) {
+    std::string statement = fmt::format("CREATE CONSTRAINT FOR (n:{}) REQUIRE n.{} MERGES AS KEY",
+                                        base::cypher_name(key.label), key.properties.front());
+    std::vector<std::string>& all = search_.out.suggested_keys;
+    if (search_.out.count <= RowPairs::kListed && std::ranges::count(all, statement) == 0)
+      all.push_back(std::move(statement));
   }
 
   TableSearch& search_;
   const TypeSlot& slot_;
-  const schema::RecordType& type_;
-  /// By a hash of the label, the property and the value.
-  std::unordered_map<std::size_t, Holders> holders_;
-  /// By the property and the value.
-  std::map<std::string, ValueLookup> lookups_;
+  const schema::TypeRef type_;
+  KeyHolders holders_;
+  std::set<std::string> common_;
 };
 
 }  // namespace
 
 Status find_duplicates(const history::Store& store, const history::CommitView& target,
                        MergeResult& plan) {
-  if (plan.outcome < MergeResult::Outcome::kMerged || !plan.source) return Unit{};
+  if (plan.outcome == MergeResult::Outcome::kAlreadyUpToDate || !plan.source) return Unit{};
   BRAID_ASSIGN(const auto head, history::find_by_prefix(*target.root, plan.source->to_string()));
   BRAID_ASSIGN(const history::CommitView source, history::view_of(store, *target.root, head));
   NewRows rows(store, target, source);
   BRAID_TRY(rows.find_bases());
   for (const TypeSlot& slot : rows.slots()) {
+    if (slot.is_edge && plan.outcome == MergeResult::Outcome::kFastForward) continue;
     TableSearch search(rows, slot, plan.duplicates, {target.branch.head, head});
     Status searched = slot.is_edge ? DuplicateEdges(search).find() : DuplicateNodes(search).find();
     if (searched) continue;

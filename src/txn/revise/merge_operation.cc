@@ -17,6 +17,7 @@
 #include "txn/merge/merge_receipt.h"
 #include "txn/merge/request_endings.h"
 #include "txn/revise/join.h"
+#include "txn/revise/request_holds.h"
 #include "txn/undo/overtaken_undo.h"
 #include "txn/undo/undo.h"
 #include "txn/write/branch_operation.h"
@@ -252,6 +253,24 @@ Status check_resolution(const ConflictResolution& resolution,
       .with("conflict", resolution.conflict);
 }
 
+/// To resolve the conflicts of a merge request with its target holds the request's rows.
+Status hold_rows(const write::Gateway& gateway, const history::Store& store,
+                 const CommitView& target, std::string_view source, const MergeOptions& options,
+                 MergePlan& plan) {
+  if (plan.result.conflicts.empty() || (!plan.commit && options.strategy != MergeStrategy::kManual))
+    return Unit{};
+  BRAID_ASSIGN(const std::optional<DomainRequest> hold, hold_operation(store, target, source));
+  if (!hold) return Unit{};
+  if (plan.commit) {
+    plan.commit->operations.push_back(*hold);
+    return Unit{};
+  }
+  WriteOptions own;
+  own.actor = options.actor;
+  BRAID_TRY(write::commit_operations(gateway, {&*hold, 1}, own));
+  return Unit{};
+}
+
 /// Moves the result out of a plan that is about to be committed.
 Status take_result(const WriteOptions& options, MergePlan& plan, MergeResult& result) {
   BRAID_TRY(foresee_plan(options, plan.result));
@@ -305,6 +324,7 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     if (!plan.commit)  // resolving the conflicts would be in vain
       BRAID_TRY(
           commit::check_unprotected(target.root->view(), target.root->position, target.branch));
+    BRAID_TRY(hold_rows(gateway, store, target, source, options, plan));
     BRAID_TRY(take_result(options, plan, result));
     merged_before.reset();
     if (plan.commit && !plan.commit->merge && session.delete_source)

@@ -61,6 +61,7 @@ class Overtaking {
       scopes_.push_back(std::move(scope));
       History& history = histories_.emplace_back(scopes_.back(), versions_, false);
       if (side == kBase) BRAID_TRY(history.find_affected());
+      if (side != kBase) history.copy_joins(histories_[kBase]);
       for (const auto& entry : histories_[kBase].tracks()) BRAID_TRY(history.track(entry.first));
       BRAID_TRY(history.find_steps());
     }

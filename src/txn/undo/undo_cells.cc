@@ -4,12 +4,14 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include "base/value/value_codec.h"
 #include "storage/schema/load_declaration.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/merge_rules.h"
+#include "txn/merge/merged_edits.h"
 #include "txn/merge/vector_cells.h"
 
 namespace braid::merge::undo {
@@ -22,9 +24,10 @@ bool has_equal_cell(const MaybeRow& one, const MaybeRow& other, const Cell& cell
   return one ? keeps_cell(*one, other, cell) : !other || keeps_cell(*other, one, cell);
 }
 
-/// What a sum or union starts from: 0 in the type of `like`, or an empty list.
+/// What a rule that applies changes starts from: 0 in the type of `like`, or an empty list or text.
 Value neutral_value(MergeRule rule, const Value& like) {
-  if (rule == MergeRule::set_union) return Value::List();
+  if (rule == MergeRule::edits && like.is<std::string>()) return std::string();
+  if (rule != MergeRule::sum) return Value::List();
   return std::visit(
       []<class Held>(const Held&) -> Value {
         if constexpr (std::is_arithmetic_v<Held>) {
@@ -37,6 +40,19 @@ Value neutral_value(MergeRule rule, const Value& like) {
 }
 
 bool is_extreme(MergeRule rule) { return rule == MergeRule::greatest || rule == MergeRule::least; }
+
+std::set<Sides<std::string>> disputed_sentences(const Sides<MaybeRow>& rows, std::size_t column) {
+  Sides<Value> values;
+  for (const Side side : {kBase, kOurs, kTheirs})
+    values[side] = rows[side] ? rows[side]->values[column] : Value();
+  std::set<Sides<std::string>> disputes;
+  if (const auto texts = edited_texts(values[kBase], values[kOurs], values[kTheirs])) {
+    merge_sentences(*texts, [&](const Sides<std::string>& each) {
+      return disputes.insert(each).first->front();
+    });
+  }
+  return disputes;
+}
 
 bool is_delete_against_update(const Sides<MaybeRow>& rows) {
   return rows[kOurs].has_value() != rows[kTheirs].has_value() && rows[kOurs] != rows[kBase] &&
@@ -117,8 +133,8 @@ void RowSteps::apply_cell(const RowCells& row, const Cell& cell, const MaybeRow&
     if (std::optional<Value> both = combine_step(row, cell, before, after, onto)) {
       // An assigned sum or list may be meant as a change, or as the whole value.
       const auto rule = row.rule(cell, type_.record);
-      const bool may_be_whole = rule && !is_extreme(*rule) && before && !is_computed &&
-                                use.cell(name).is_blind() &&
+      const bool may_be_whole = rule && !is_extreme(*rule) && rule != MergeRule::edits && before &&
+                                !is_computed && use.cell(name).is_blind() &&
                                 !columnar::same_value(*both, after.values[cell.front().property]);
       if (!may_be_whole || !later_work_wins()) {
         onto.values[cell.front().property] = *std::move(both);
@@ -177,7 +193,8 @@ MaybeRow RowSteps::find(MaybeRow found, MaybeRow onto, const table::RowUse& use,
     const bool is_typed = creates && !type_->is_schemaless && !cell.front().is_endpoint();
     if (is_typed) onto->values[column] = row.initial(cell);
     if (rule || !same_cell(*found, *onto, cell)) skipped.erase(row.name(cell.front()));
-    if (same_cell(*found, *onto, cell)) continue;
+    // To write a text back as it was read does not confirm the sentences that others have added.
+    if (same_cell(*found, *onto, cell) || (rule == MergeRule::edits && !creates)) continue;
     // The write would have set these, but a footprint cannot say to what.
     const bool is_unknown = (own.has(RowUse::kRelative) && rule != MergeRule::sum) ||
                             (creates && own.has(RowUse::kSkipped) && !rule);
@@ -234,13 +251,25 @@ MaybeRow RowSteps::merge(const Sides<MaybeRow>& inputs, const schema::RecordType
   return std::move(ours);
 }
 
+MaybeRow RowSteps::fold(const Sides<MaybeRow>& rows, MaybeRow recorded,
+                        const schema::RecordType* declaring) const {
+  auto [base, ours, theirs] = merge_for_both(rows, {nullptr, declaring});
+  if (ours == theirs || !recorded || !ours || !theirs) return std::move(ours);
+  const RowCells row(type_, {&recorded, &ours, &theirs});
+  for (const Cell& cell : row.cells()) {
+    if (same_cell(*recorded, *theirs, cell)) copy_cell(*theirs, *ours, cell);
+  }
+  row.restore(ours);
+  return std::move(ours);
+}
+
 bool RowSteps::are_alike(MaybeRow one, MaybeRow other) const {
   if (!one || !other) return !one && !other;
   const RowCells row(type_, {&one, &other});
   return std::ranges::all_of(row.cells(), [&](const Cell& cell) {
     if (same_cell(*one, *other, cell)) return true;
     const std::optional<MergeRule> rule = row.rule(cell, type_.record);
-    if (!rule || is_extreme(*rule)) return false;
+    if (!rule || is_extreme(*rule) || rule == MergeRule::edits) return false;
     const Value& first = one->values[cell.front().property];
     const Value& second = other->values[cell.front().property];
     if (rule == MergeRule::sum)
@@ -266,6 +295,8 @@ struct RowSteps::Repetition {
   Sides<MaybeRow> now = {};
   Sides<MaybeRow> without_rules = {};
   Sides<MaybeRow> then = {};
+  /// The columns under EDITS whose disputes the recorded merge has had too.
+  std::set<std::size_t> edited = {};
 };
 
 const MaybeRow& RowSteps::repeat_cell(const Cell& cell, const Repetition& merge) {
@@ -294,10 +325,15 @@ const MaybeRow& RowSteps::repeat_cell(const Cell& cell, const Repetition& merge)
                            !is_disputed(merge.then) && !was_chosen(merge.then[kOurs]);
   const Sides<MaybeRow>& merged = had_no_rule ? merge.without_rules : merge.now;
   if (!is_disputed(merged)) return merged[kOurs];
-  if (was_chosen(inputs[kOurs])) return inputs[kOurs];
-  if (was_chosen(inputs[kTheirs])) return inputs[kTheirs];
-  const bool was_ours = was_chosen(recorded.inputs[kOurs]) && !was_chosen(recorded.inputs[kTheirs]);
-  return inputs[was_ours == later_work_wins() ? kOurs : kTheirs];
+  if (was_chosen(inputs[kOurs])) return merged[kOurs];
+  if (was_chosen(inputs[kTheirs])) return merged[kTheirs];
+  const Sides<MaybeRow>& offered = is_disputed(merge.then) ? merge.then : recorded.inputs;
+  const bool was_ours = was_chosen(offered[kOurs]) && !was_chosen(offered[kTheirs]);
+  // The sentences in dispute are the same as before, so their resolution stands.
+  if (merge.edited.contains(cell.front().property) && is_disputed(merge.then) &&
+      (was_ours || was_chosen(merge.then[kTheirs])))
+    return merged[was_ours ? kOurs : kTheirs];
+  return merged[was_ours == later_work_wins() ? kOurs : kTheirs];
 }
 
 MaybeRow RowSteps::repeat(Sides<MaybeRow> inputs, RecordedMerge recorded, RowRules rules,
@@ -328,6 +364,14 @@ MaybeRow RowSteps::repeat(Sides<MaybeRow> inputs, RecordedMerge recorded, RowRul
   }
   const RowCells row(type_, versions);
   MaybeRow merged = merge.inputs[kOurs];
+  for (const Cell& cell : row.cells()) {
+    if (row.rule(cell, rules.declaring) != MergeRule::edits) continue;
+    const std::size_t column = cell.front().property;
+    const auto disputes = disputed_sentences(merge.inputs, column);
+    if (!disputes.empty() &&
+        std::ranges::includes(disputed_sentences(merge.recorded.inputs, column), disputes))
+      merge.edited.insert(column);
+  }
   for (const Cell& cell : row.cells()) copy_cell(*repeat_cell(cell, merge), *merged, cell);
   row.restore(merged);
   return merged;

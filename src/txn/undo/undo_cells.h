@@ -51,6 +51,9 @@ class RowSteps {
   /// Sets `is_disputed` for a conflict. What the sides dispute keeps the version of the base.
   MaybeRow merge(const Sides<MaybeRow>& inputs, const schema::RecordType* declaring,
                  bool& is_disputed) const;
+  /// Merges two rows of one side. What they dispute is decided as in the `recorded` result.
+  MaybeRow fold(const Sides<MaybeRow>& rows, MaybeRow recorded,
+                const schema::RecordType* declaring) const;
   /// Whether they differ at most in the order of a union, or in the rounding of a sum.
   bool are_alike(MaybeRow one, MaybeRow other) const;
   /// Whether the inputs merge without a conflict, but to another row than the recorded one.

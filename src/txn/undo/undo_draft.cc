@@ -87,7 +87,7 @@ bool changes_number(schema::TypeRef type, const Draft::Row& row) {
   MaybeRow after = row.after;
   const RowCells cells(type, {&before, &after});
   for (std::size_t i = 0; i < after->values.size(); ++i) {
-    if (is_number(after->values[i]) &&
+    if (may_be_additive(*type.record, after->values[i]) &&
         !(before && columnar::same_value(before->values[i], after->values[i])))
       return true;
   }

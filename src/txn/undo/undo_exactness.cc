@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
 #include <set>
 #include <string>
 
@@ -42,7 +43,10 @@ Result<bool> are_disjoint(Versions& versions, const std::vector<const Commit*>& 
   for (const Commit* const commit : others) {
     for (const TableId table : tables) {
       BRAID_TRY(versions.check_ids(commit->catalog, table));
-      if (std::ranges::count(commit->tables, table) > 0) own_ids[table];
+      if (std::ranges::count(commit->tables, table) +
+              std::ranges::count(commit->joined, table, &commit::JoinedRow::table) >
+          0)
+        own_ids[table];
     }
   }
   for (const Commit* const commit : own) {
@@ -54,6 +58,12 @@ Result<bool> are_disjoint(Versions& versions, const std::vector<const Commit*>& 
     for (std::size_t i = first; i < std::min(others.size(), first + kCommitsAtOnce); ++i) {
       BRAID_ASSIGN(const bool is_known, versions.graph().add_written(*others[i], 1, ids));
       if (!is_known) return false;
+      for (const commit::JoinedRow& row : others[i]->joined) {  // a merge need not write such a row
+        if (!ids.contains(row.table)) continue;
+        const auto joined = std::make_shared<history::ChargedIds>(versions.graph().store());
+        BRAID_TRY(joined->insert(row.id));
+        ids.at(row.table).add(1, joined);
+      }
     }
     for (auto& [table, merged] : ids) {
       constexpr std::array<std::size_t, 2> kGroups{0, 1};

@@ -42,9 +42,19 @@ class History::RowHistory {
     return merged(commits, &RowHistory::recorded);
   }
 
+  Result<Sides<MaybeRow>> recorded_inputs(const Step& merge) {
+    Sides<MaybeRow> inputs;
+    BRAID_ASSIGN(inputs[kBase], recorded_in(merge.bases));
+    BRAID_ASSIGN(inputs[kOurs], recorded(merge.commit->parent));
+    BRAID_ASSIGN(inputs[kTheirs], recorded(merge.commit->source));
+    return inputs;
+  }
+
   Result<RecordedMerge> recorded_merge(const Step& merge) {
     RecordedMerge found;
-    BRAID_ASSIGN(found.inputs, inputs_of(merge, &RowHistory::recorded));
+    BRAID_ASSIGN(found.inputs, recorded_inputs(merge));
+    RowSteps steps(history_.versions_, key_.table, kOurs);
+    BRAID_TRY(history_.follow_joins(merge, key_, std::nullopt, steps, found.inputs));
     BRAID_ASSIGN(found.result, recorded(merge.commit->position));
     return found;
   }
@@ -155,6 +165,7 @@ class History::RowHistory {
     inputs[kOurs] = std::move(ours);
     BRAID_ASSIGN(inputs[kBase], merged(merge.bases, &RowHistory::computed));
     BRAID_ASSIGN(inputs[kTheirs], computed(merge.commit->source));
+    BRAID_TRY(history_.follow_joins(merge, key_, stage_, *steps_, inputs));
     if (merge.commit->is_clean && inputs[kTheirs] == inputs[kBase]) return std::move(inputs[kOurs]);
     if (merge.commit->is_clean && inputs[kOurs] == inputs[kBase]) return std::move(inputs[kTheirs]);
     BRAID_ASSIGN(RecordedMerge then, recorded_merge(merge));
@@ -165,18 +176,10 @@ class History::RowHistory {
                           {&facts, history_.type_at(*merge.commit, key_.table)}, is_released);
   }
 
-  Result<Sides<MaybeRow>> inputs_of(const Step& merge, Reader read) {
-    Sides<MaybeRow> inputs;
-    BRAID_ASSIGN(inputs[kBase], merged(merge.bases, read));
-    BRAID_ASSIGN(inputs[kOurs], (this->*read)(merge.commit->parent));
-    BRAID_ASSIGN(inputs[kTheirs], (this->*read)(merge.commit->source));
-    return inputs;
-  }
-
   /// The row in the merge of several bases, whose own bases may be several again.
   Result<MaybeRow> merged(const Commits& bases, Reader read) {
     const schema::TypeRef type = history_.versions_.type(key_.table);
-    const bool has_sum = type && has_sum_rule(*type.record);
+    const bool has_sum = type && has_additive_rule(*type.record);
     std::map<Commits, MaybeRow> known{{Commits(), MaybeRow()}};
     std::vector<Commits> open{bases};
     const auto needs = [&](const Commits& part) {
@@ -244,6 +247,20 @@ Result<Sides<MaybeRow>> History::recompute(const RowKey& key, Stage stage, const
   RowSteps undone(versions_, key.table, kTheirs, has_whole_rows_);
   BRAID_ASSIGN(results[kTheirs], row.run(track, stage, undone, true, commits));
   return results;
+}
+
+Result<Sides<MaybeRow>> History::versions_at(const Step& merge, const RowKey& key,
+                                             std::optional<Stage> stage, RowSteps& steps) {
+  RowHistory row(*this, key);
+  const auto track = tracks_.find(key);
+  if (!stage || track == tracks_.end()) return row.recorded_inputs(merge);
+  const Sides<Commits> commits{merge.bases, Commits{merge.commit->parent},
+                               Commits{merge.commit->source}};
+  Sides<MaybeRow> rows;
+  for (const Side side : {kBase, kOurs, kTheirs}) {
+    BRAID_ASSIGN(rows[side], row.run(track->second, *stage, steps, true, commits[side]));
+  }
+  return rows;
 }
 
 Result<RowFacts> History::facts_in(const Step& merge, const RowKey& key, Stage stage) {
@@ -338,7 +355,8 @@ Status History::find_affected() {
       return add_affected(key, run.first);
     }));
   }
-  return scope_.toggles_findings() ? find_retracted() : Unit{};
+  if (scope_.toggles_findings()) BRAID_TRY(find_retracted());
+  return find_joins();
 }
 
 Status History::find_retracted() {
@@ -404,24 +422,8 @@ Result<std::vector<Track*>> History::find_written(const Commit& commit) {
   return found;
 }
 
-// A merge has followed a join that is omitted, or older than the window.
-Status History::check_joins(const Step& step) const {
-  if (!step.commit->is_merge() || (step.is_skipped(kBefore) && step.is_skipped(kAfter)))
-    return Unit{};
-  const auto is_affected = [this](const RowKey& key) {
-    const auto found = tracks_.find(key);
-    return found != tracks_.end() && found->second.is_affected;
-  };
-  for (const commit::JoinedRow& row : step.commit->joined) {
-    const RowKey earlier = versions_.last_key({row.table, row.earlier_id});
-    const RowKey last = versions_.last_key({row.table, row.id});
-    if (earlier != last && (is_affected(earlier) || is_affected(last)))
-      return Error(ErrorCode::unsupported, "a merge has followed a join of one of the rows");
-  }
-  return Unit{};
-}
-
 Status History::find_steps() {
+  BRAID_TRY(track_joined_rows());
   for (const auto& [key, row] : by_stored_id_) {
     BRAID_ASSIGN(std::vector<Found> found, scope_.findings(key));
     BRAID_TRY(memory_.grow(found.size() * 2 * sizeof(Found)));
@@ -445,11 +447,20 @@ Status History::find_steps() {
   };
   for (const auto& [position, step] : scope_.window()) {
     if (!step.is_recomputed) continue;
-    BRAID_TRY(check_joins(step));
     BRAID_ASSIGN(const std::vector<Track*> own, add_step(*step.commit, position));
     for (const Position brought : step.brought) {
       BRAID_ASSIGN(const Commit* const commit, versions_.graph().at(brought));
       BRAID_TRY(add_step(*commit, position));
+    }
+    if (const auto joins = joins_.find(position); joins != joins_.end()) {
+      for (const auto& [earlier, later] : joins->second.later) {
+        for (const RowKey& key : {earlier, later}) {
+          const auto row = tracks_.find(key);
+          if (row != tracks_.end() &&
+              (row->second.steps.empty() || row->second.steps.back() != position))
+            row->second.steps.push_back(position);
+        }
+      }
     }
     if (!step.is_skipped(kAfter) || step.is_toggled()) continue;
     for (Track* const row : own) row->has_earlier_undo = true;

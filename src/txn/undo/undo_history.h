@@ -9,10 +9,13 @@
 // Threads: one.
 #pragma once
 
+#include <array>
 #include <map>
+#include <optional>
 #include <set>
 #include <vector>
 
+#include "txn/merge/lost_identifiers.h"
 #include "txn/undo/undo_cells.h"
 #include "txn/undo/undo_scope.h"
 
@@ -53,6 +56,11 @@ class History {
   /// Tracks the rows that the toggled commits wrote.
   Status find_affected();
   Result<Track*> track(const RowKey& key);
+  /// Takes the joins from another history of the same commits, in place of find_affected().
+  void copy_joins(const History& other) {
+    for (const auto& [merge, joins] : other.joins_)
+      joins_[merge] = {joins.later, joins.earlier, {}, {}};
+  }
   /// Finds the steps of all tracked rows. Call it once, after they are tracked.
   Status find_steps();
 
@@ -70,6 +78,31 @@ class History {
  private:
   class RowHistory;
 
+  /// The rows that one merge has joined (undo_joins.cc).
+  struct Joins {
+    /// The row that each has become, and the inverse.
+    std::map<RowKey, RowKey> later;
+    std::multimap<RowKey, RowKey> earlier;
+    /// What each side has given up in the joins that stand: in each stage, and then as recorded.
+    std::array<std::optional<Sides<LostIdentifiers>>, 3> followed;
+    Stages<std::map<RowKey, bool>> stands;
+  };
+  /// The versions of a row at the bases and the parents of a merge. Without a stage, as recorded.
+  Result<Sides<MaybeRow>> versions_at(const Step& merge, const RowKey& key,
+                                      std::optional<Stage> stage, RowSteps& steps);
+  /// Rewrites such versions as the merge has rewritten its inputs.
+  Status follow_joins(const Step& merge, const RowKey& key, std::optional<Stage> stage,
+                      RowSteps& steps, Sides<MaybeRow>& inputs);
+  Status follow_references(const Step& merge, TableId table, std::optional<Stage> stage,
+                           Sides<MaybeRow>& rows);
+  Result<const Sides<LostIdentifiers>*> lost_in(const Step& merge, std::optional<Stage> stage);
+  /// False if the merge would not join the row without the omitted commits.
+  Result<bool> join_stands(const Step& merge, const RowKey& earlier, std::optional<Stage> stage);
+  Result<bool> may_part(const Step& merge, const RowKey& earlier, const RowKey& later);
+  /// Notes the joins of each merge, and the rows that they affect.
+  Status find_joins();
+  Status track_joined_rows();
+
   Status add_affected(const RowKey& key, Position writer);
   /// Tracks the rows of earlier undos that a toggled write has found.
   Status find_retracted();
@@ -77,7 +110,6 @@ class History {
   Result<RowFacts> facts_in(const Step& merge, const RowKey& key, Stage stage);
   /// The tracked rows that the commit wrote, or may have written.
   Result<std::vector<Track*>> find_written(const Commit& commit);
-  Status check_joins(const Step& step) const;
   /// The bases from which the last of these commits merges with the others.
   Result<const Commits*> bases_among(const Commits& commits);
 
@@ -91,6 +123,7 @@ class History {
   std::map<Commits, Commits> bases_;
   /// By merge, the commits that only its first parent contains.
   std::map<Position, Commits> own_commits_;
+  std::map<Position, Joins> joins_;
   history::Charge memory_;
 };
 

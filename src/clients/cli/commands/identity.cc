@@ -52,6 +52,10 @@ constexpr Field kGroup{.name = "group",
                        .help = "A group of the actor; may be repeated",
                        .check = check_text,
                        .repeats = true};
+constexpr Field kHome{.name = "branch",
+                      .placeholder = "BRANCH",
+                      .help = "Its home branch: the default, and the only one that it may write to",
+                      .check = check_text};
 constexpr Field kAttribute{.name = "attribute",
                            .placeholder = "NAME=VALUE",
                            .help = "A value for row rules, as JSON or text; may be repeated",
@@ -78,7 +82,8 @@ constexpr Field kPublicKey{.name = "public_key",
                            .type = FieldType::kFile,
                            .placeholder = "FILE",
                            .help = "Add this Ed25519 public key (PEM) instead of generating one"};
-constexpr Field kEntryOptions[] = {kFile, kActor, kTenant, kGroup, kAttribute, kExpires, kId};
+constexpr Field kEntryOptions[] = {kFile, kActor,     kTenant,  kGroup,
+                                   kHome, kAttribute, kExpires, kId};
 
 /// Waits up to 30 seconds for other commands that edit the file.
 Result<identity::FileEditor> open_editor(const Arguments& arguments) {
@@ -99,6 +104,7 @@ Value::Object entry_of(const Arguments& arguments, identity::FileEditor& editor)
        {"tenant", arguments.text(kTenant)}});
   const std::vector<std::string> groups = arguments.texts(kGroup);
   if (!groups.empty()) json::set(entry, "groups", Value::List(groups.begin(), groups.end()));
+  if (arguments.has(kHome)) json::set(entry, "branch", arguments.text(kHome));
   Value::Object attributes;
   for (const std::string& pair : arguments.texts(kAttribute)) {
     const std::string text = pair.substr(pair.find('=') + 1);
@@ -150,13 +156,15 @@ Status run_list(Context& context) {
   const std::string path = context.arguments().text(kFile);
   BRAID_ASSIGN(const std::string text, context.read_input(path, identity::kIdentityFileBytesMax));
   BRAID_ASSIGN(const auto file, identity::IdentityFile::parse(text, path));
-  QueryResult rows{{"id", "kind", "actor", "tenant", "groups", "expires", "state"}, {}};
+  QueryResult rows{{"id", "kind", "actor", "tenant", "groups", "expires", "state", "branch"}, {}};
+  const auto home = [](const std::string& name) { return name.empty() ? Value() : Value(name); };
   const auto add = [&](const identity::Credential& credential, std::string_view kind) {
     const identity::Identity& who = credential.identity;
     rows.rows.push_back({credential.id, std::string(kind), who.actor, who.tenant,
                          Value::List(who.groups.begin(), who.groups.end()),
                          credential.expires_ms ? Value(DateTime{*credential.expires_ms}) : Value(),
-                         std::string(credential.state(env::real_env().clock.now_ms()))});
+                         std::string(credential.state(env::real_env().clock.now_ms())),
+                         home(who.branch)});
   };
   std::map<std::string_view, const identity::Credential*> tokens;
   for (const auto& entry : file.tokens) tokens.emplace(entry.second.id, &entry.second);
@@ -166,7 +174,7 @@ Status run_list(Context& context) {
     rows.rows.push_back(
         {issuer.name, "issuer", fmt::format("{}<{}>", issuer.actor_prefix, issuer.actor_claim),
          issuer.tenant_claim.empty() ? issuer.tenant : fmt::format("<{}>", issuer.tenant_claim),
-         Value(), Value(), "active"});
+         Value(), Value(), "active", home(issuer.branch)});
   }
   return context.reply_rows(rows);
 }

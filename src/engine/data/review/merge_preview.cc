@@ -44,7 +44,7 @@ Result<std::unique_ptr<MergePreview>> MergePreview::open(const history::Store& s
                                                          const merge::PlannedCommit& planned) {
   auto preview = std::make_unique<MergePreview>(Token{}, store, target);
   if (planned.merge) preview->merged_ = planned.merge->fork.head;
-  if (planned.merge && planned.merge->base == target.branch().head) {
+  if (planned.merge && planned.merge->base == target.branch().head && planned.joined.empty()) {
     BRAID_ASSIGN(history::CommitView source,
                  history::view_of(store, target.root(), preview->merged_));
     preview->version_ = source.root->catalogs->at(source.branch.catalog);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions of review.h for protected branches.
 #include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
 
@@ -25,14 +26,22 @@ Status check_limit(const std::string& resource, std::uint64_t actual, std::uint6
 
 Status check_form(const Protection& protection) {
   BRAID_TRY(check_limit("approvals", protection.approvals, kReviewersMax));
-  BRAID_TRY(check_limit("checks", protection.checks.size(), kChecksMax));
-  for (const Check& each : protection.checks) {
+  std::vector<Check> all = protection.checks;
+  all.insert(all.end(), protection.conditions.begin(), protection.conditions.end());
+  BRAID_TRY(check_limit("checks", all.size(), kChecksMax));
+  for (const Check& each : protection.conditions) {
+    if (each.name != kApprovals && (each.name == kAdditions) == each.query.empty()) continue;
+    return Error(ErrorCode::bad_request, "a condition is additions, or a query with another name")
+        .with("check", each.name)
+        .with("remedy", "give it a query, and a name other than additions and approvals");
+  }
+  for (const Check& each : all) {
     BRAID_TRY(check_limit("query_bytes", each.query.size(), kTextBytesMax));
     const char* problem = nullptr;
     if (!manifest::check_branch_name(each.name)) {
       problem =
           "the name of a check must be 1 to 255 bytes of printable text, and not begin with -";
-    } else if (std::ranges::count(protection.checks, each.name, &Check::name) > 1) {
+    } else if (std::ranges::count(all, each.name, &Check::name) > 1) {
       problem = "two checks have the same name";
     } else if (each.language != Language::kCypher && each.language != Language::kGq) {
       problem = "a check must be a Cypher or .gq query";
@@ -44,9 +53,14 @@ Status check_form(const Protection& protection) {
 
 Status check_dropped(const ProtectionChange& change, const Protection* before) {
   for (const std::string& name : change.dropped_checks) {
-    if (std::ranges::count(change.checks, name, &Check::name) > 0)
+    const auto has_it = [&](const auto& lists) {
+      return std::ranges::count(lists.checks, name, &Check::name) +
+                 std::ranges::count(lists.conditions, name, &Check::name) >
+             0;
+    };
+    if (has_it(change))
       return Error(ErrorCode::bad_request, "a check is both set and dropped").with("check", name);
-    if (before == nullptr || std::ranges::count(before->checks, name, &Check::name) == 0) {
+    if (before == nullptr || !has_it(*before)) {
       return Error(ErrorCode::not_found, "the branch has no check with this name")
           .with("check", name)
           .with("remedy", "list the checks with \"<@branch protections>\""_refs);
@@ -58,7 +72,7 @@ Status check_dropped(const ProtectionChange& change, const Protection* before) {
 /// The arguments by which a retry is recognized. Their digest is stored, so they must not change.
 Result<Value::Object> arguments_as_given(const ProtectionChange& change) {
   const Protection given{change.branch, change.approvals.value_or(1), change.checks,
-                         change.needs_independent.value_or(false)};
+                         change.needs_independent.value_or(false), change.conditions};
   BRAID_TRY(check_form(given));
   Value::Object arguments = columnar::make_fields(
       {{"branch", change.branch}, {"protection", Blob{domain::encode_protection(given)}}});
@@ -96,17 +110,22 @@ Result<Receipt> set_protection(Graph& graph, std::string_view branch,
       sent.operation = "protect";
       BRAID_ASSIGN(sent.arguments, arguments_as_given(*change));
     }
-    return engine::commit_review(permit, core, sent, options,
-                                 [&](Value::Object& arguments) -> Status {
-                                   BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
-                                   if (change == nullptr) return Unit{};
-                                   BRAID_TRY(engine::validate_checks(snapshot, change->checks));
-                                   BRAID_ASSIGN(arguments, arguments_to_commit(core, *change));
-                                   return Unit{};
-                                 });
+    return engine::commit_review(
+        permit, core, sent, options, [&](Value::Object& arguments) -> Status {
+          BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
+          if (change == nullptr) return Unit{};
+          std::vector<Check> queries = change->checks;
+          std::ranges::copy_if(change->conditions, std::back_inserter(queries),
+                               [](const Check& each) { return each.name != kAdditions; });
+          BRAID_TRY(engine::validate_checks(snapshot, queries));
+          BRAID_ASSIGN(arguments, arguments_to_commit(core, *change));
+          return Unit{};
+        });
   };
-  return permit.run(
-      {need::on_target(Action::kAdmin, {}, {}, engine::kReviewMethod), need::read(branch)}, work);
+  return engine::then_advance(
+      graph, permit.run({need::on_target(Action::kAdmin, {}, {}, engine::kReviewMethod),
+                         need::read(branch)},
+                        work));
 }
 
 }  // namespace
@@ -116,15 +135,18 @@ Protection ProtectionChange::applied_to(const Protection* before) const {
   after.branch = branch;
   after.approvals = approvals.value_or(after.approvals);
   after.needs_independent = needs_independent.value_or(after.needs_independent);
-  std::erase_if(after.checks, [this](const Check& each) {
-    return std::ranges::count(dropped_checks, each.name) > 0;
-  });
-  for (const Check& each : checks) {
-    const auto same = std::ranges::find(after.checks, each.name, &Check::name);
-    if (same == after.checks.end()) {
-      after.checks.push_back(each);
-    } else {
-      *same = each;
+  for (const auto& [list, given] :
+       {std::pair(&after.checks, &checks), std::pair(&after.conditions, &conditions)}) {
+    std::erase_if(*list, [this](const Check& each) {
+      return std::ranges::count(dropped_checks, each.name) > 0;
+    });
+    for (const Check& each : *given) {
+      const auto same = std::ranges::find(*list, each.name, &Check::name);
+      if (same == list->end()) {
+        list->push_back(each);
+      } else {
+        *same = each;
+      }
     }
   }
   return after;
@@ -147,8 +169,10 @@ Result<std::vector<Protection>> protections(const Graph& graph) {
       BRAID_ASSIGN(auto protection, domain::read_protection(entries, branch->incarnation));
       if (!protection) continue;
       // A query may contain the values of hidden rows.
-      for (Check& each : protection->checks) {
-        if (store.rows != nullptr) each.query.clear();
+      for (auto* const list : {&protection->checks, &protection->conditions}) {
+        for (Check& each : *list) {
+          if (store.rows != nullptr) each.query.clear();
+        }
       }
       found.push_back(*std::move(protection));
     }

@@ -11,6 +11,7 @@
 #include "braid/refresh.h"
 #include "engine/core/refresh.h"
 #include "engine/data/review/request_access.h"
+#include "txn/domain/review/review_domain.h"
 
 namespace braid::engine {
 namespace {
@@ -78,15 +79,22 @@ Status propose_refresh(Graph& graph, const WriteOptions& options, const std::str
   const std::string doubts = doubts_text(report.merge);
   if (report.request != 0) {
     BRAID_ASSIGN(const auto done, graph.find_key(step.key, step.actor));
-    if (!done && !doubts.empty())
-      BRAID_TRY(review::comment(graph, report.request, doubts, {}, step));
+    if (done || doubts.empty()) return Unit{};
+    const Permit permit(graph);
+    WriteOptions unkeyed;
+    unkeyed.actor = step.actor;
+    BRAID_TRY(permit.run({need::change(report.branch, kReviewMethod)}, [&](GraphCore& core) {
+      return commit_review(permit, core, domain::request_operation("doubt", report.request),
+                           unkeyed);
+    }));
+    BRAID_TRY(review::comment(graph, report.request, doubts, {}, step));
     return Unit{};
   }
   const char* const gap = options.purpose.empty() || doubts.empty() ? "" : "\n\n";
-  const auto opened = review::open(
-      graph,
-      {report.branch, options.branch, std::string(kRefreshTitle), options.purpose + gap + doubts},
-      step);
+  const auto opened = review::open(graph,
+                                   {report.branch, options.branch, std::string(kRefreshTitle),
+                                    options.purpose + gap + doubts, !doubts.empty()},
+                                   step);
   if (opened) report.request = opened->number;
   return opened ? Status(Unit{}) : opened.error();
 }

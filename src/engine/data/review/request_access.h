@@ -44,4 +44,14 @@ Result<Receipt> commit_review(const Permit& permit, GraphCore& core, const Domai
                               const WriteOptions& options,
                               const std::function<Status(Value::Object& arguments)>& complete = {});
 
+/// Advances the merge queue after a write that has succeeded, unless that was only rehearsed. The
+/// write stands if the queue fails, which leaves its requests for the next time.
+template <class T>
+Result<T> then_advance(const Graph& graph, Result<T> written) {
+  const Permit permit(graph);
+  if (written && (permit.caller() == nullptr || permit.caller()->rehearsal == nullptr))
+    static_cast<void>(review::advance_queue(graph).ok());
+  return written;
+}
+
 }  // namespace braid::engine

@@ -8,106 +8,18 @@
 #include <fmt/format.h>
 
 #include "base/util/references.h"
-#include "base/value/fields.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
 #include "engine/data/review/approvers.h"
 #include "engine/data/review/assessments.h"
-#include "engine/data/review/checks.h"
-#include "storage/schema/evolution.h"
+#include "engine/data/review/request_blockers.h"
 #include "txn/commit/conditions.h"
-#include "txn/domain/review/review_domain.h"
 #include "txn/history/diff.h"
-#include "txn/merge/bulk_writer.h"
 #include "txn/revise/join.h"
 #include "txn/revise/merge_operation.h"
 
 namespace braid::review {
 namespace {
-
-constexpr const char* kMergeTargetFirst =
-    "run \"<@request update>\" and review the result; its strategy ours keeps the source's values, "
-    "which are listed here as theirs"_refs;
-
-/// Those that need no plan, of an open request.
-std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present) {
-  std::vector<Blocker> blockers = domain::review_blockers(present.request);
-  if (present.has_several_bases) {
-    blockers.push_back({"merge_bases",
-                        "the branches have several merge bases, so no diff shows all the changes",
-                        kMergeTargetFirst});
-  }
-  return blockers;
-}
-
-/// Whether the target has renamed a type that the merge changes, or one of its properties.
-Result<bool> changes_renamed_type(const engine::PresentRequest& present,
-                                  const history::CommitView& target, const merge::MergePlan& plan) {
-  if (!plan.commit || present.base_catalog == target.branch.catalog) return false;
-  auto renames = schema::list_changes(target.root->catalogs->schema_at(present.base_catalog),
-                                      target.image.schema());
-  std::erase_if(renames, [](const auto& each) { return each.kind != SchemaChange::Kind::kRename; });
-  if (renames.empty()) return false;
-  std::vector<TypeChange> totals = plan.result.changes;
-  if (totals.empty() && plan.commit->bulk != nullptr) {  // it would count them while it commits
-    BRAID_ASSIGN(totals, merge::count_merge(*plan.commit->bulk));
-  }
-  return std::ranges::any_of(renames, [&](const SchemaChange& rename) {
-    const auto alters_it = [&](const SchemaChange& each) {
-      return each.type == rename.type || each.before == rename.type;
-    };
-    return std::ranges::count(totals, rename.type, &TypeChange::type) > 0 ||
-           std::ranges::any_of(plan.result.schema, alters_it);
-  });
-}
-
-Blocker failed_check(const CheckResult& result) {
-  if (!result.was_run()) {
-    return {"checks",
-            fmt::format("the check \"{}\" was not run, because row rules apply", result.name),
-            "have an actor that may see all rows check or merge the request"};
-  }
-  if (result.error) {
-    return {"checks",
-            fmt::format("the check \"{}\" could not run: {}", result.name, result.error->message()),
-            "correct the source branch, or have an administrator correct the check"};
-  }
-  return {"checks", fmt::format("the check \"{}\" returned rows", result.name),
-          "correct them on the source branch; \"<@request check>\" lists them"_refs};
-}
-
-/// Adds the checks of the plan, and the blockers that follow from both. Returns
-/// CheckRun::is_repeatable.
-Result<bool> assess_plan(const engine::Permit& permit, engine::GraphCore& core,
-                         const history::CommitView& target, const engine::PresentRequest& present,
-                         merge::MergePlan& plan, bool warns, Readiness& out) {
-  BRAID_ASSIGN(const bool is_renamed, changes_renamed_type(present, target, plan));
-  if (is_renamed) {
-    out.blockers.push_back(
-        {"renamed", "the target has renamed a type or property, so the diff shows old names",
-         kMergeTargetFirst});
-  }
-  if (!plan.commit) {
-    out.blockers.push_back(
-        {"conflicts", "the source conflicts with the target",
-         std::ranges::any_of(plan.result.conflicts, &MergeConflict::can_join)
-             ? "run \"<@branch join>\" on the source to keep the rows of both sides"_refs
-             : kMergeTargetFirst});
-  } else if (!plan.commit->merge) {
-    out.blockers.push_back({"no_changes", "the target already has every commit of the source",
-                            "commit to the source, or close the request"});
-  } else if (present.protection && !present.protection->checks.empty()) {
-    BRAID_ASSIGN(engine::CheckRun run,
-                 engine::run_checks(core, permit.caller(), target, *plan.commit,
-                                    present.protection->checks, warns));
-    out.checks = std::move(run.results);
-    for (const CheckResult& result : out.checks) {
-      if (!result.passed()) out.blockers.push_back(failed_check(result));
-    }
-    return run.is_repeatable;
-  }
-  return true;
-}
 
 void add_blocker(const char* reason, const Error& error, const char* remedy, Readiness& out) {
   const std::string* const own = error.detail("remedy");
@@ -152,7 +64,7 @@ Status assess_commit(const engine::Permit& permit, const manifest::Root& root,
   return Unit{};
 }
 
-/// A merge::RequestPlanner. The sequencer verifies again all that it finds.
+/// A merge::RequestPlanner.
 struct ApprovedMerge {
   const engine::Permit& permit;
   engine::GraphCore& core;
@@ -169,7 +81,8 @@ struct ApprovedMerge {
     const Request& request = present.request;
     if (const auto blocker = domain::state_blocker(request, approved))
       return domain::refusal_of(request, *blocker);
-    Readiness found{blockers_before_plan(present)};
+    Readiness found;
+    BRAID_ASSIGN(found.blockers, blockers_before_plan(store, *target.root, present));
     if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
     BRAID_ASSIGN(merge::MergePlan plan, merge::plan_requested_merge(store, target, request.source,
                                                                     delete_source, context));
@@ -183,15 +96,7 @@ struct ApprovedMerge {
       BRAID_TRY(assess_plan(permit, core, target, present, plan, /*warns=*/false, found));
     }
     if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
-    std::string approvers;
-    for (const Review& each : request.reviews) approvers += each.counts ? each.by.principal : "";
-    plan.commit->operations.push_back(
-        {kDomain, "merge", std::string(domain::kRequestScope),
-         columnar::make_fields(
-             {{"request", number},
-              {"checked", domain::commit_argument(history::info_of(target.branch).commit)},
-              {"protection", domain::protection_digest(present.protection)},
-              {"approvers", approvers}})});
+    BRAID_TRY(add_merge_operations(target, present, {}, *plan.commit));
     return plan;
   }
 };
@@ -231,7 +136,8 @@ class Assessor {
         BRAID_ASSIGN(verdict, plan_afresh(options.warns));
       }
       found = verdict->found;
-      const std::vector<Blocker> first = blockers_before_plan(present_);
+      BRAID_ASSIGN(const std::vector<Blocker> first,
+                   blockers_before_plan(store_, *root_, present_));
       found.blockers.insert(found.blockers.begin(), first.begin(), first.end());
       BRAID_TRY(assess_commit(permit_, *root_, present_.request, verdict->catalog.get(),
                               options.fence, found));
@@ -396,7 +302,7 @@ Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& co
     if (result.receipt) core.slot<engine::Assessments>().forget(number);
     return result;
   };
-  return permit.run({need::all_rows(), need::any_branch()}, work);
+  return engine::then_advance(graph, permit.run({need::all_rows(), need::any_branch()}, work));
 }
 
 }  // namespace braid::review

@@ -142,17 +142,18 @@ Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal, const WriteOp
                 "convert the target itself, which needs its protection removed meanwhile, and fork "
                 "new branches afterwards");
     };
-    return RequestWrite{permit, core, *root, options}.submit(
-        "open",
-        columnar::make_fields({{"source", proposal.source},
-                               {"target", proposal.target},
-                               {"title", proposal.title},
-                               {"description", proposal.description}}),
-        check_branches);
+    Value::Object arguments = columnar::make_fields({{"source", proposal.source},
+                                                     {"target", proposal.target},
+                                                     {"title", proposal.title},
+                                                     {"description", proposal.description}});
+    if (proposal.needs_approval) columnar::append_field(arguments, "needs_approval", true);
+    return RequestWrite{permit, core, *root, options}.submit("open", std::move(arguments),
+                                                             check_branches);
   };
-  return permit.run({need::change(proposal.source, engine::kReviewMethod),
-                     need::read(proposal.source), need::read(proposal.target)},
-                    work);
+  return engine::then_advance(graph,
+                              permit.run({need::change(proposal.source, engine::kReviewMethod),
+                                          need::read(proposal.source), need::read(proposal.target)},
+                                         work));
 }
 
 Result<ReviewReceipt> comment(Graph& graph, std::uint64_t number, std::string_view text,
@@ -217,7 +218,7 @@ Result<ReviewReceipt> give_verdict(Graph& graph, std::uint64_t number, Verdict v
           return verdict == Verdict::kApprove ? to.add_approver(arguments) : Status(Unit{});
         });
   };
-  return write_to_request(graph, number, options, work);
+  return engine::then_advance(graph, write_to_request(graph, number, options, work));
 }
 
 Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptions& options) {
@@ -231,7 +232,33 @@ Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptio
                        return to.keep_source();
                      });
   };
-  return write_to_request(graph, number, options, work);
+  return engine::then_advance(graph, write_to_request(graph, number, options, work));
+}
+
+Status make_home_branch(Graph& graph, std::string_view branch, std::string_view actor) {
+  const engine::Permit permit(graph);
+  const auto work = [&](engine::GraphCore& core) -> Status {
+    BRAID_ASSIGN(const auto root, core.root());
+    if (const manifest::Branch* const found = root->branch(branch)) {
+      BRAID_ASSIGN(const auto known,
+                   engine::review_entries(*root).get(domain::kRequestScope,
+                                                     domain::home_key(found->incarnation)));
+      if (known) return Unit{};
+    } else if (const auto made = graph.create_branch(branch, {.actor = std::string(actor)});
+               !made && made.error().code() != ErrorCode::already_exists) {
+      return made.error();
+    }
+    WriteOptions options;
+    options.actor = actor;
+    BRAID_TRY(engine::commit_review(permit, core,
+                                    {kDomain, "home", std::string(domain::kRequestScope),
+                                     columnar::make_fields({{"branch", std::string(branch)}})},
+                                    options));
+    return Unit{};
+  };
+  return permit.run({need::on_target(Action::kBranchCreate, manifest::kMainBranch, branch,
+                                     engine::kReviewMethod)},
+                    work);
 }
 
 }  // namespace braid::review

@@ -22,16 +22,17 @@
 #include "txn/merge/row_sight.h"
 #include "txn/revise/discard.h"
 #include "txn/revise/join.h"
+#include "txn/revise/request_holds.h"
 #include "txn/write/rehearsal.h"
 
 namespace braid::review {
 namespace {
 
 DomainRequest carry_verdicts(std::uint64_t number, const history::CommitView& source) {
-  return {kDomain, "update", std::string(domain::kRequestScope),
-          columnar::make_fields(
-              {{"request", number},
-               {"head", domain::commit_argument(history::info_of(source.branch).commit)}})};
+  return domain::request_operation(
+      "update", number,
+      columnar::make_fields(
+          {{"head", domain::commit_argument(history::info_of(source.branch).commit)}}));
 }
 
 /// The commit counts hidden rows, so the totals come from its plan, or for a retry from a diff.
@@ -132,12 +133,45 @@ struct RequestUpdate {
         schema::list_changes(root.catalogs->schema_at(plan.commit->merge->fork.catalog),
                              plan.commit->catalog->schema())
             .empty();
+    BRAID_ASSIGN(const auto hold, plan.result.conflicts.empty()
+                                      ? std::optional<DomainRequest>()
+                                      : merge::hold_operation(store, source, request.target));
+    if (hold) plan.commit->operations.push_back(*hold);
     // With several bases, no diff has shown a reviewer all the changes.
     if (!plan.result.conflicts.empty() || present.has_several_bases) return plan;
     plan.commit->operations.push_back(carry_verdicts(number, source));
     return plan;
   }
 };
+
+/// Submits the commit that an update has left, if the target has a queue.
+Status submit_updated(const engine::Permit& permit, engine::GraphCore& core,
+                      const domain::StoredRequest& request, const MergeResult& update,
+                      const MergeOptions& options) {
+  BRAID_ASSIGN(const auto root, core.root());
+  BRAID_ASSIGN(const auto protection,
+               domain::read_protection(engine::review_entries(*root), request.target_branch));
+  if (!update.receipt || !protection || protection->conditions.empty() ||
+      (options.caller != nullptr && options.caller->rehearsal != nullptr))
+    return Unit{};
+  const manifest::Branch* const source = root->branch(request.source_branch);
+  const std::optional<CommitId> head =
+      source != nullptr ? history::info_of(*source).commit : std::nullopt;
+  WriteOptions own;
+  own.actor = options.actor;
+  const auto submitted = engine::commit_review(
+      permit, core,
+      domain::request_operation(
+          "submit", request.number,
+          columnar::make_fields(
+              {{"commit",
+                domain::commit_argument(update.receipt->commit ? update.receipt->commit : head)}})),
+      own);
+  // The request has ended or moved since, as it may have before a retry.
+  if (submitted || submitted.error().code() == ErrorCode::precondition_failed) return Unit{};
+  return base::after_commit("the request is updated, but not submitted to the queue",
+                            submitted.error());
+}
 
 std::string identity_of_discard(const Discard& what) {
   base::ByteWriter out;
@@ -236,10 +270,12 @@ Result<MergeResult> update(Graph& graph, std::uint64_t number,
       own.purpose = fmt::format("Update request {} from {}", number, request.target);
     const std::string identity =
         fmt::format("update {} {}", number, commit ? commit->to_string() : "");
-    return commit_to_source(core, write::Method::merge, identity, own,
-                            RequestUpdate{number, commit, own});
+    BRAID_ASSIGN(MergeResult result, commit_to_source(core, write::Method::merge, identity, own,
+                                                      RequestUpdate{number, commit, own}));
+    BRAID_TRY(submit_updated(permit, core, request, result, own));
+    return result;
   };
-  return permit.run({need::any_branch()}, work);
+  return engine::then_advance(graph, permit.run({need::any_branch()}, work));
 }
 
 Result<MergeResult> discard(Graph& graph, const Discard& what, const WriteOptions& options) {

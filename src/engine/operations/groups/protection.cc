@@ -22,6 +22,12 @@ std::string check_named_query(std::string_view value) {
   return "expected NAME=QUERY, such as 'named=MATCH (n) WHERE n.name IS NULL RETURN n'";
 }
 
+std::string check_condition(std::string_view value) {
+  return value == review::kAdditions || check_named_query(value).empty()
+             ? ""
+             : "expected additions, or NAME=QUERY";
+}
+
 constexpr Field kName = argument_field("name", "The branch name");
 constexpr Field kApprovals =
     number_field("approvals", "N", "The approvals that a merge request needs; at first 1");
@@ -37,19 +43,41 @@ constexpr Field kCheck{
     .help = "Add or replace a query that must return no rows on the merged result; repeatable",
     .check = check_named_query,
     .repeats = true};
+constexpr Field kMergeIf{
+    .name = "merge_if",
+    .placeholder = "CONDITION",
+    .help = "Merge a request without approvals if it passes: additions, or NAME=QUERY; repeatable",
+    .check = check_condition,
+    .repeats = true};
 constexpr Field kDropCheck{.name = "drop_check",
                            .placeholder = "NAME",
-                           .help = "Remove a check; repeatable",
+                           .help = "Remove a check or a condition; repeatable",
                            .repeats = true};
 
+Value::List checks_value(const std::vector<review::Check>& checks) {
+  Value::List list;
+  for (const review::Check& each : checks)
+    list.emplace_back(make_fields({{"name", each.name}, {"query", each.query}}));
+  return list;
+}
+
 Value::Object protection_object(const review::Protection& protection) {
-  Value::List checks;
-  for (const review::Check& each : protection.checks)
-    checks.emplace_back(make_fields({{"name", each.name}, {"query", each.query}}));
   return make_fields({{"branch", protection.branch},
                       {"approvals", protection.approvals},
-                      {"checks", checks},
-                      {"independent", protection.needs_independent}});
+                      {"checks", checks_value(protection.checks)},
+                      {"independent", protection.needs_independent},
+                      {"merge_if", checks_value(protection.conditions)}});
+}
+
+std::vector<review::Check> named_queries(const std::vector<std::string>& texts) {
+  std::vector<review::Check> checks;
+  for (const std::string& text : texts) {
+    const std::size_t end = text.find('=');
+    const std::string query = end == std::string::npos ? "" : text.substr(end + 1);
+    checks.push_back(
+        {text.substr(0, end), query, engine::detect_language(query, Language::kCypher)});
+  }
+  return checks;
 }
 
 Status run_protect(Call& call) {
@@ -59,19 +87,17 @@ Status run_protect(Call& call) {
                                   .dropped_checks = arguments.texts(kDropCheck)};
   if (arguments.has(kIndependent) || arguments.has(kSelfApproval))
     change.needs_independent = arguments.has(kIndependent);
-  for (const std::string& text : arguments.texts(kCheck)) {
-    const std::size_t end = text.find('=');
-    const std::string query = text.substr(end + 1);
-    change.checks.push_back(
-        {text.substr(0, end), query, engine::detect_language(query, Language::kCypher)});
-  }
+  change.checks = named_queries(arguments.texts(kCheck));
+  change.conditions = named_queries(arguments.texts(kMergeIf));
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const auto earlier, review::protections(graph));
     const Result<Receipt> receipt = review::protect(graph, change, write_options_of(arguments));
     if (!receipt) {
       const std::string* const name = receipt.error().detail("check");
-      for (const review::Check& each : change.checks) {
-        if (name != nullptr && each.name == *name) call.set_source({each.name, each.query});
+      for (const auto* const list : {&change.checks, &change.conditions}) {
+        for (const review::Check& each : *list) {
+          if (name != nullptr && each.name == *name) call.set_source({each.name, each.query});
+        }
       }
       return receipt.error();
     }
@@ -111,9 +137,10 @@ void declare(Operations& table) {
        .summary = "Let a branch change only through merge requests, or change its protection",
        .examples =
            {"braid branch protect shop.braid main --approvals 2",
+            "braid branch protect shop.braid main --merge-if additions",
             "braid branch protect shop.braid main --check 'loops=MATCH (n)-->(n) RETURN n'"},
        .fields = fields(kGraph, kName, kApprovals, kSelfApproval, kIndependent, kCheck, kDropCheck,
-                        kWriteFields),
+                        kMergeIf, kWriteFields),
        .access = administers,
        .run = run_protect,
        .not_in = {.mcp = kAdministration}});

@@ -84,7 +84,9 @@ constexpr Member kProtection[] = {
     {"approvals", kInteger, "A merge request needs this many approvals."},
     {"checks", kObjects, "A merge request must pass these checks.", kNamedCheck},
     {"independent", kFlag,
-     "If true, the approval of an actor who wrote to the source does not count."}};
+     "If true, the approval of an actor who wrote to the source does not count."},
+    {"merge_if", kObjects, "A queue merges each request that passes one of these conditions.",
+     kNamedCheck}};
 
 constexpr Member kProtected[] = {with(kProtection), with(kReviewReceipt)};
 
@@ -115,13 +117,21 @@ constexpr Member kRequestSummary[] = {
     {"commit", nullable(kText),
      "The source is at this commit, which a verdict or a merge must name."}};
 
+constexpr Member kQueueFacts[] = {
+    {"queue", nullable(kText),
+     "In the merge queue it is waiting, referred to a person, or sent_back."},
+    {"queue_reason", nullable(kText), "The queue has referred it or sent it back for this reason."},
+    {"allowed_by", nullable(kText),
+     "The queue has merged it under this condition, or for its approvals."}};
+
 constexpr Member kRequestRow[] = {
     with(kRequestSummary),
     {"size", nullable(kInteger), "It changes this many rows."},
     {"conflicts", nullable(kInteger), "Its merge has this many conflicts."},
     {"checks", nullable(kText),
      "Its checks are \"passed\", \"failed\" or \"not run\"; it is null if there are none."},
-    {"ready", nullable(kFlag), "If true, nothing blocks its merge."}};
+    {"ready", nullable(kFlag), "If true, nothing blocks its merge."},
+    with(kQueueFacts)};
 
 constexpr Member kReview[] = {{"actor", kText, "This actor gave the verdict."},
                               {"time", kTime, "The verdict was given at this time."},
@@ -163,6 +173,7 @@ constexpr Member kRequestShown[] = {
     {"checks", kTexts, "The checks have these names."},
     {"reviews", kObjects, "These are the verdicts of its reviewers.", kReview},
     {"comments", kObjects, "These are its comments and the texts of its verdicts.", kComment},
+    with(kQueueFacts),
     {"changes_available", kFlag,
      "If false, its commits can no longer be read, and the following lists are empty."},
     kTypeChanges,

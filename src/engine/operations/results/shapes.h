@@ -223,7 +223,9 @@ inline constexpr Member kRowPair[] = {
 inline constexpr Member kRowPairs[] = {
     {"count", kInteger, "This many pairs were found."},
     {"complete", kFlag, "If false, the search stopped at a limit."},
-    {"pairs", kObjects, "These are the first 100 pairs.", kRowPair}};
+    {"pairs", kObjects, "These are the first 100 pairs.", kRowPair},
+    {"suggested_keys", maybe(kTexts),
+     "These statements declare the keys by which a merge would join them."}};
 
 inline constexpr Member kMergeReport[] = {
     kTypeChanges,

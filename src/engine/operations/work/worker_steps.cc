@@ -46,7 +46,7 @@ Status WorkerSteps::commit(Graph& graph, WorkerState& state) const {
     // A wrong name must not cost an attempt.
     if (const auto start = graph.read(options_.write.branch); !start && matters(start.error()))
       return start.error();
-    BRAID_TRY(begin_attempt(queues, state));
+    BRAID_TRY(begin_attempt(graph, queues, state));
   }
   if (const Status removed = queues.remove_dead_branches(write_.actor);
       !removed && matters(removed.error()))
@@ -55,9 +55,12 @@ Status WorkerSteps::commit(Graph& graph, WorkerState& state) const {
   return Unit{};
 }
 
-Status WorkerSteps::begin_attempt(work::Queues& queues, WorkerState& state) const {
+Status WorkerSteps::begin_attempt(const Graph& graph, work::Queues& queues,
+                                  WorkerState& state) const {
   Attempt next{.branch = options_.write.branch};
   BRAID_ASSIGN(next.claim, queues.claim(options_.claim, write_));
+  // An attempt starts after the merges of those before it, also of those that a crash has left.
+  if (options_.uses_branches) BRAID_TRY(review::advance_queue(graph));
   if (next.claim.outcome != work::Claim::Outcome::kClaimed) {
     BRAID_ASSIGN(const work::Backlog backlog, queues.poll(options_.claim));
     state.answer = options_.drains && backlog.unfinished == 0;

@@ -65,7 +65,7 @@ class WorkerSteps {
   bool matters(const Error& of_branch) const {
     return options_.uses_branches || of_branch.code() != ErrorCode::denied;
   }
-  Status begin_attempt(work::Queues& queues, WorkerState& state) const;
+  Status begin_attempt(const Graph& graph, work::Queues& queues, WorkerState& state) const;
   Result<Receipt> commit_end(Graph& graph, Attempt& attempt) const;
   /// Returns the item as it is reported.
   Result<work::Item> end_attempt(Graph& graph, Attempt& attempt) const;

@@ -70,7 +70,8 @@ std::string statement_end(const schema::NamedDeclaration& declaration) {
     case Kind::required: return require + "NOT NULL";
     case Kind::type: return require + ":: " + constraint_types_text(declaration.types);
     case Kind::merge:
-      return fmt::format("REQUIRE ({}) MERGES BY {}", properties,
+      return fmt::format("REQUIRE ({}) MERGES {} {}", properties,
+                         declaration.is_merge_key() ? "AS" : "BY",
                          kMergeRuleKeywords[static_cast<std::size_t>(declaration.rule)]);
     case Kind::load: return {};  // Cypher does not list these
     case Kind::lookup: return declaration.is_edge ? "ON EACH type(r)" : "ON EACH labels(n)";

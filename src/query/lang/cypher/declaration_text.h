@@ -16,8 +16,8 @@
 namespace braid::cypher {
 
 /// In the order of schema::MergeRule.
-inline constexpr std::array<std::string_view, 4> kMergeRuleKeywords = {"GREATEST", "LEAST", "UNION",
-                                                                       "SUM"};
+inline constexpr std::array<std::string_view, 6> kMergeRuleKeywords = {"GREATEST", "LEAST", "UNION",
+                                                                       "SUM",      "EDITS", "KEY"};
 
 /// The column `type` of SHOW, such as "RANGE" or "NODE_KEY".
 std::string_view shown_type(const schema::NamedDeclaration& declaration);

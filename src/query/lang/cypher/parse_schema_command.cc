@@ -290,8 +290,10 @@ class SchemaCommandParser {
 
   void parse_merge_rule() {
     declaration().kind = Kind::merge;
+    declaration().rule = schema::MergeRule::key;
+    if (tokens_.accept("AS")) return tokens_.expect("KEY");
     tokens_.expect("BY");
-    for (std::size_t i = 0; i < kMergeRuleKeywords.size(); ++i) {
+    for (std::size_t i = 0; i < static_cast<std::size_t>(schema::MergeRule::key); ++i) {
       declaration().rule = static_cast<schema::MergeRule>(i);
       if (tokens_.accept(kMergeRuleKeywords[i])) return;
     }

@@ -101,6 +101,63 @@ Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, 
   return Unit{};
 }
 
+bool ElementCreator::may_have_successor() {
+  if (element_.is_edge || element_.dynamic_labels || names_.empty() ||
+      !context_.source.successor_of)
+    return false;
+  const auto is_given = [this](const std::string& name) {
+    return std::ranges::any_of(names_, [&](const auto& each) { return each.first.text == name; });
+  };
+  for (const schema::NodeType& type : context_.graph.schema().node_types()) {
+    for (table::DeclaredKey& key : table::declared_keys({&type})) {
+      const bool has_label = std::ranges::count(element_.labels, key.label) +
+                                 std::ranges::count(element_.labels, type.name) >
+                             0;
+      if (has_label && std::ranges::all_of(key.properties, is_given))
+        keys_.emplace_back(type.id, std::move(key));
+    }
+  }
+  return !keys_.empty();
+}
+
+const Column* ElementCreator::column_of(std::string_view name) const {
+  const auto found =
+      std::ranges::find_if(names_, [&](const auto& each) { return each.first.text == name; });
+  return found == names_.end() ? nullptr : values_[found->second].get();
+}
+
+Result<bool> ElementCreator::fits(Element node, std::size_t row, const table::DeclaredKey& key) {
+  if (node == kNoElement || context_.graph.changes().is_deleted(node)) return false;
+  for (const std::string& label : element_.labels) {
+    BRAID_ASSIGN(const bool has_it, context_.graph.has_label(node, label));
+    if (!has_it) return false;
+  }
+  for (const auto& [name, column] : names_) {
+    if (std::ranges::count(key.properties, name.text) > 0) continue;
+    BRAID_ASSIGN(const Datum own, context_.graph.property(node, name.text));
+    if (!datum::compare(datum::Comparison::equal, own, (*values_[column])[row]).value_or(false))
+      return false;
+  }
+  return true;
+}
+
+Result<Element> ElementCreator::successor(std::size_t row) {
+  for (const auto& [nodes, key] : keys_) {
+    std::vector<Value> values;
+    for (const std::string& name : key.properties) {
+      BRAID_ASSIGN(values.emplace_back(), context_.graph.to_value((*column_of(name))[row]));
+    }
+    BRAID_ASSIGN(const auto id,
+                 context_.source.successor_of(
+                     nodes, table::alias_hash(context_.request.hash_salt, key, values)));
+    if (!id) continue;
+    BRAID_ASSIGN(const Element node, context_.graph.table(nodes).find(*id));
+    BRAID_ASSIGN(const bool is_match, fits(node, row, key));
+    if (is_match) return node;
+  }
+  return kNoElement;
+}
+
 void ElementCreator::end_pattern() {
   if (rejects_nulls_) context_.writer->end_pattern();
   if (derived_ids_ != nullptr) derived_ids_->end_pattern();

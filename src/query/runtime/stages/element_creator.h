@@ -9,6 +9,7 @@
 
 #include "query/runtime/context.h"
 #include "query/runtime/stages/type_keeper.h"
+#include "storage/table/declared_keys.h"
 
 namespace braid::runtime {
 
@@ -22,6 +23,11 @@ class ElementCreator {
   Result<Element> create(std::size_t row, Element source, Element target) {
     return located(write(row, source, target), element_.span);
   }
+  /// Whether successor() may find any. The pattern is that of a MERGE, and has only this node.
+  bool may_have_successor();
+  /// The node that has absorbed one with the key in this row, if the rest of the pattern fits it.
+  /// Otherwise kNoElement. Requires: may_have_successor().
+  Result<Element> successor(std::size_t row);
   /// Follows the last element of a pattern.
   void end_pattern();
   /// Frees the values of the last evaluate().
@@ -30,6 +36,9 @@ class ElementCreator {
  private:
   Result<Element> write(std::size_t row, Element source, Element target);
   Result<Element> add_row(GraphWriter::NewRows& kind, Element source, Element target);
+  /// Null unless the pattern has the property.
+  const Column* column_of(std::string_view name) const;
+  Result<bool> fits(Element node, std::size_t row, const table::DeclaredKey& key);
   Status assign(Element created, GraphWriter::PropertyName& name, Datum value);
 
   Context& context_;
@@ -44,6 +53,8 @@ class ElementCreator {
   std::vector<ColumnPointer> values_;
   ColumnPointer dynamic_labels_;
   TypeKeeper types_;
+  /// The declared keys that the pattern gives, with their tables.
+  std::vector<std::pair<TableId, table::DeclaredKey>> keys_;
 };
 
 }  // namespace braid::runtime

@@ -37,6 +37,14 @@ Result<Selection> order_of_matches(const Batch& matches, const Batch& input, Con
   return rows;
 }
 
+const algebra::Binding* path_binding(const algebra::Relation& on_create) {
+  const auto* const project =
+      on_create.size() < 2 ? nullptr : algebra::as<algebra::Project>(on_create[1]);
+  const bool is_path = project != nullptr && project->bindings.size() == 1 &&
+                       project->bindings[0].value.kind == Expression::Kind::path;
+  return is_path ? project->bindings.data() : nullptr;
+}
+
 /// Evaluates the values of the pattern by column, matches or creates it for each row, and runs the
 /// updates for many rows at once if their order does not matter.
 class MergeJoin {
@@ -63,6 +71,7 @@ class MergeJoin {
         matcher_(context, merge_, create_) {
     for (const algebra::Create::Element& element : create_.elements)
       creators_.emplace_back(context, element, create_.rejects_nulls);
+    has_successors_ = matcher_.width() == 1 && creators_.front().may_have_successor();
     const algebra::SlotSet updated = algebra::slots_of(merge_.on_match);
     for (const Slot slot : op.dropped) {
       if (!updated.contains(slot)) unused_.push_back(slot);
@@ -87,6 +96,10 @@ class MergeJoin {
     BRAID_ASSIGN(const bool is_joined, matcher_.match(row, results_));
     if (!is_joined) return false;
     const std::size_t first = size();
+    if (has_successors_ && results_.size() == first) {
+      BRAID_ASSIGN(const Element successor, creators_.front().successor(row));
+      if (successor != kNoElement) results_.push_back(successor);
+    }
     const std::size_t matches = results_.size() / matcher_.width() - first;
     origins_.resize(first + std::max<std::size_t>(matches, 1), static_cast<std::uint32_t>(row));
     if (context_.request.wants_profile) measure(matches);
@@ -110,14 +123,6 @@ class MergeJoin {
   }
 
  private:
-  static const algebra::Binding* path_binding(const algebra::Relation& on_create) {
-    const auto* const project =
-        on_create.size() < 2 ? nullptr : algebra::as<algebra::Project>(on_create[1]);
-    const bool is_path = project != nullptr && project->bindings.size() == 1 &&
-                         project->bindings[0].value.kind == Expression::Kind::path;
-    return is_path ? project->bindings.data() : nullptr;
-  }
-
   std::span<Element> result(std::size_t at) {
     return std::span(results_).subspan(at * matcher_.width(), matcher_.width());
   }
@@ -226,6 +231,7 @@ class MergeJoin {
 
   Batch input_;
   bool is_evaluated_ = false;
+  bool has_successors_ = false;
   // For each result: its input row, and MergeMatcher::width() elements.
   Selection origins_;
   std::vector<Element> results_;
@@ -240,7 +246,13 @@ class MergeStage final : public Stage {
       : Stage(context, op),
         merge_(details<algebra::Merge>()),
         on_match_(context, merge_.on_match),
-        merged_(context.budget) {}
+        merged_(context.budget) {
+    const auto* const create =
+        merge_.on_create.empty() ? nullptr : algebra::as<algebra::Create>(merge_.on_create.front());
+    if (create == nullptr || create->elements.size() != 1) return;
+    single_ = std::make_unique<ElementCreator>(context, create->elements.front(), false);
+    if (!single_->may_have_successor()) single_.reset();
+  }
 
   Status push(Batch batch) override {
     input_ = std::move(batch);
@@ -286,6 +298,7 @@ class MergeStage final : public Stage {
     const Batch one = input_.row(row_);
     RowBuffer found(context_.budget);
     BRAID_TRY(collect(match_, merge_.match, one, found));
+    if (found.size() == 0 && single_ != nullptr) BRAID_TRY(add_successor(one, found));
     if (found.size() == 0) return collect(on_create_, merge_.on_create, one, merged_);
     Batch matches = take(found);
     if (matches.size > 1) {
@@ -294,6 +307,18 @@ class MergeStage final : public Stage {
     }
     BRAID_TRY(merged_.append(matches));
     return run_for_effect(on_match_, std::move(matches));  // for all matches of the row at once
+  }
+
+  Status add_successor(Batch row, RowBuffer& found) {
+    BRAID_TRY(single_->evaluate(row));
+    BRAID_ASSIGN(const Element node, single_->successor(0));
+    if (node == kNoElement) return Unit{};
+    row.set(single_->element().slot, Column(Type::node, std::vector{node}));
+    if (const algebra::Binding* const path = path_binding(merge_.on_create)) {
+      BRAID_ASSIGN(ColumnPointer paths, context_.evaluator.evaluate(path->value, row));
+      row.set(path->slot, std::move(paths));
+    }
+    return found.append(row);
   }
 
   Status collect(std::optional<Subplan>& subplan, const algebra::Relation& relation,
@@ -314,6 +339,8 @@ class MergeStage final : public Stage {
   std::optional<Subplan> on_create_;
   Pipeline on_match_;
   std::unique_ptr<MergeJoin> join_;
+  /// Set if the pattern is one node with a declared key.
+  std::unique_ptr<ElementCreator> single_;
   RowBuffer merged_;
   std::size_t row_ = 0;
   /// In all runs of the enclosing relation.

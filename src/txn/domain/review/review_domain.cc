@@ -14,6 +14,7 @@
 #include "txn/commit/protection.h"
 #include "txn/domain/arguments.h"
 #include "txn/domain/entry_buffer.h"
+#include "txn/domain/ordered_set.h"
 #include "txn/domain/review/request_targets.h"
 #include "txn/domain/review/review_rules.h"
 
@@ -29,18 +30,30 @@ class ReviewDecider {
         view_(context.view),
         facts_(*context.facts),
         by_{facts_.principal, {}, context.time_ms},
-        entries_(context.view, operation.scope) {}
+        entries_(context.view, operation.scope),
+        queue_(entries_, kQueueSet) {}
 
   Result<commit::Decision> decide() {
-    BRAID_ASSIGN(Value::Object event,
-                 operation_.scope == kRequestScope ? change_request() : change_protection());
+    BRAID_ASSIGN(Value::Object event, dispatch());
+    queue_.flush();
     std::optional<Value::Object> effect = entries_.effect(event);
     // Whoever reads the events may not be allowed to read the texts.
     if (effect) effect->names.back() = commit::kSecretField;
-    return commit::Decision{std::move(effect), std::move(event)};
+    return commit::Decision{std::move(effect), std::move(event), emits_event_};
   }
 
  private:
+  Result<Value::Object> dispatch() {
+    if (operation_.scope != kRequestScope) return change_protection();
+    const std::string& name = operation_.operation;
+    emits_event_ = name != "home" && name != "requeue" && name != "dequeue" && name != "doubt";
+    if (name != "home" && name != "requeue") return change_request();
+    BRAID_ASSIGN(const manifest::Branch* const branch, branch_named("branch"));
+    if (name == "home") entries_.put(home_key(branch->incarnation), {});
+    if (name == "requeue") BRAID_TRY(requeue(*branch));
+    return columnar::make_fields({{"branch", branch->name}});
+  }
+
   template <class T = std::string>
   const T& argument(std::string_view name) const {
     return *columnar::find_field_as<T>(operation_.arguments, name);
@@ -91,6 +104,9 @@ class ReviewDecider {
     if (protection.needs_independent) {
       columnar::append_field(event, "independent", true);
     }
+    Value::List conditions;
+    for (const review::Check& each : protection.conditions) conditions.emplace_back(each.name);
+    if (!conditions.empty()) columnar::append_field(event, "merge_if", conditions);
     return event;
   }
 
@@ -109,14 +125,126 @@ class ReviewDecider {
     if (name == "close") BRAID_TRY(close());
     if (name == "update") BRAID_TRY(update());
     if (name == "merge") BRAID_TRY(merge(protection));
+    if (name == "doubt" || columnar::find_field(operation_.arguments, "needs_approval") != nullptr)
+      stored_.needs_approval = true;
+    if (name == "hold") BRAID_TRY(hold());
+    if (name == "refer" || name == "send_back") BRAID_TRY(leave_queue(name == "send_back"));
+    if (name == "dequeue") BRAID_TRY(dequeue());
+    if (name == "submit" || name == "open") BRAID_TRY(link_item());
+    if (protection && !protection->conditions.empty() &&
+        (name == "open" || name == "submit" || name == "approve" || name == "withdraw"))
+      BRAID_TRY(submit());
     if (name != "delete_comment")
       entries_.put(request_key(stored_.number), encode_request(stored_));
-    return columnar::make_fields(
+    Value::Object event = columnar::make_fields(
         {{"request", stored_.number},
          {"source", stored_.source},
          {"target", stored_.target},
          {"source_commit", present_.commit ? commit_argument(present_.commit) : Value()},
          {"comment", comment_ ? Value(*comment_) : Value()}});
+    if (name == "merge" && !stored_.allowed_by.empty())
+      columnar::append_field(event, "allowed_by", stored_.allowed_by);
+    if (name == "refer" || name == "send_back")
+      columnar::append_field(event, "reason", stored_.queue_reason);
+    return event;
+  }
+
+  /// An attempt that still runs may commit more, or lose its lease.
+  static bool is_of_running_attempt(const StoredRequest& request) {
+    return !request.item && request.source.starts_with("work-attempt/");
+  }
+
+  Status submit() {
+    if (!present_.commit || (is_of_running_attempt(stored_) && operation_.operation != "approve"))
+      return Unit{};
+    stored_.queue = review::QueueState::kWaiting;
+    stored_.queue_reason.clear();
+    stored_.submitted = present_.commit;
+    return queue_.insert(queue_key(stored_.number));
+  }
+
+  Status link_item() {
+    const auto expected = operation_.operation == "open" ? std::nullopt : commit_named("commit");
+    if (const auto blocker = state_blocker(present_, expected))
+      return refusal_of(present_, *blocker);
+    if (columnar::find_field(operation_.arguments, "epoch") != nullptr)
+      stored_.item = {argument("tenant"), argument("id"), argument<std::uint64_t>("epoch")};
+    return Unit{};
+  }
+
+  /// A request that has never been submitted counts as submitted at its head.
+  Status requeue(const manifest::Branch& target) {
+    BRAID_ASSIGN(const auto numbers, unfinished_requests(view_, target.incarnation));
+    for (const std::uint64_t number : numbers) {
+      BRAID_ASSIGN(const StoredRequest request, read_request(view_, number));
+      if (request.target_branch == target.incarnation && !is_of_running_attempt(request) &&
+          request.queue != review::QueueState::kSentBack)
+        BRAID_TRY(queue_.insert(queue_key(number)));
+    }
+    entries_.put(requeued_key(target.incarnation),
+                 encode_request_number(argument<std::uint64_t>("protected_at")));
+    return Unit{};
+  }
+
+  /// The queue has decided on the request as the record at `seen` left it.
+  Status check_unchanged() const {
+    BRAID_ASSIGN(const auto written, view_.written_at(kRequestScope, request_key(stored_.number)));
+    if (written && written->value == argument<std::uint64_t>("seen")) return Unit{};
+    return Error(ErrorCode::precondition_failed, "the merge request has changed meanwhile")
+        .with("reason", "resubmitted");
+  }
+
+  Status dequeue() {
+    BRAID_TRY(check_unchanged());
+    if (stored_.queue == review::QueueState::kWaiting) stored_.queue = review::QueueState::kNone;
+    return queue_.erase(queue_key(stored_.number));
+  }
+
+  /// With the argument `closes`, the request's item runs again in the same record.
+  Status leave_queue(bool is_sent_back) {
+    BRAID_TRY(dequeue());
+    if (const auto blocker = state_blocker(present_)) return refusal_of(present_, *blocker);
+    for (StoredRequest* const request : {&stored_, &present_}) {
+      request->queue = is_sent_back ? review::QueueState::kSentBack : review::QueueState::kReferred;
+      request->queue_reason = argument("reason");
+      request->submitted = commit_named("commit");
+    }
+    if (!is_sent_back) return Unit{};
+    BRAID_TRY(add_comment(review::Verdict::kNone));
+    if (!argument<bool>("closes")) return Unit{};
+    present_.comment_count = stored_.comment_count;
+    present_.base = commit_named("base");
+    present_.item.reset();
+    return end(review::State::kClosed);
+  }
+
+  /// A request keeps its place among the holds when it renews its own.
+  Status hold() {
+    if (present_.state != review::State::kOpen) return Unit{};
+    BRAID_ASSIGN(auto holds, read_holds(view_, context_.time_ms));
+    auto own = std::ranges::find(holds, stored_.number, &RequestHold::number);
+    if (own == holds.end()) own = holds.insert(own, {stored_.number});
+    own->until_ms = context_.time_ms + review::kHoldMs;
+    entries_.put(std::string(kHoldsKey), encode_holds(holds));
+    return Unit{};
+  }
+
+  /// An ended request stays in the queue if that must cancel its item or update its source.
+  Status end_in_queue() {
+    BRAID_ASSIGN(auto holds, read_holds(view_, context_.time_ms));
+    if (std::erase_if(
+            holds, [this](const RequestHold& each) { return each.number == stored_.number; }) > 0)
+      entries_.put(std::string(kHoldsKey), encode_holds(holds));
+    if (stored_.queue != review::QueueState::kSentBack || stored_.state == review::State::kMerged) {
+      stored_.queue = review::QueueState::kNone;
+      stored_.queue_reason.clear();
+      stored_.submitted.reset();
+    }
+    BRAID_ASSIGN(const auto home, entries_.get(home_key(stored_.source_branch)));
+    const bool has_sequel =
+        stored_.state == review::State::kMerged ? home.has_value() : stored_.item.has_value();
+    return has_sequel ? queue_.insert(queue_key(stored_.number))
+                      : queue_.erase(queue_key(stored_.number));
   }
 
   Result<StoredRequest> open() {
@@ -212,7 +340,7 @@ class ReviewDecider {
     stored_.state = state;
     stored_.ended = by_;
     entries_.remove(open_request_key(stored_.source_branch, stored_.target_branch));
-    return Unit{};
+    return end_in_queue();
   }
 
   Status close() {
@@ -260,13 +388,18 @@ class ReviewDecider {
       return each.counts && each.verdict == review::Verdict::kApprove &&
              argument("approvers").find(each.by.principal) == std::string::npos;
     });
-    if (const auto blockers = review_blockers(present_); !blockers.empty())
-      return refusal_of(present_, blockers.front());
+    present_.allowed_by = argument("allowed_by");
+    const bool has_condition =
+        protection && !stored_.needs_approval &&
+        std::ranges::count(protection->conditions, present_.allowed_by, &review::Check::name) > 0;
+    for (const review::Blocker& blocker : review_blockers(present_)) {
+      if (!has_condition || blocker.reason != "approvals") return refusal_of(present_, blocker);
+    }
     const auto& head = facts_.branches.find(stored_.target_branch)->head;
     const bool has_moved =
         (head ? std::optional(head->id) : std::nullopt) != commit_named("checked");
     if (protection_digest(protection) != Value(argument("protection")) ||
-        (has_moved && !present_.checks.empty())) {
+        (has_moved && !(present_.checks.empty() && present_.allowed_by.empty()))) {
       return Error(ErrorCode::read_set_changed,
                    "the target or its protection changed during the checks")
           .with("member", "target branch");
@@ -281,6 +414,8 @@ class ReviewDecider {
   const commit::CommitFacts& facts_;
   review::Signature by_;
   EntryBuffer entries_;
+  OrderedSet queue_;
+  bool emits_event_ = true;
   /// What is written back, and the same after bring_up_to_date().
   StoredRequest stored_;
   StoredRequest present_;
@@ -301,10 +436,18 @@ class ReviewHandler final : public commit::DomainHandler {
     };
     const Parameter number{"request", kCount};
     const std::string& what = request.operation;
-    if (what == "open") {
-      return check_arguments(request, {text("source"), text("target"),
-                                       text("title", review::kTitleBytesMax), text("description")});
-    }
+    const Parameter title = text("title", review::kTitleBytesMax);
+    const Parameter epoch{"epoch", kCount};
+    const bool has_item = columnar::find_field(request.arguments, "epoch") != nullptr;
+    if (what == "open" && has_item)
+      return check_arguments(request, {text("source"), text("target"), title, text("description"),
+                                       text("tenant"), text("id"), epoch});
+    if (what == "open" && request.arguments.names.size() > 4)
+      return check_arguments(
+          request,
+          {text("source"), text("target"), title, text("description"), {"needs_approval", kFlag}});
+    if (what == "open")
+      return check_arguments(request, {text("source"), text("target"), title, text("description")});
     if (what == "comment") {
       return check_arguments(request,
                              {number, text("text"), text("type"), text("id"), {"is_edge", kFlag}});
@@ -317,8 +460,27 @@ class ReviewHandler final : public commit::DomainHandler {
     if (what == "close") return check_arguments(request, {number});
     if (what == "update") return check_arguments(request, {number, text("head")});
     if (what == "merge")
-      return check_arguments(request,
-                             {number, text("checked"), text("protection"), text("approvers")});
+      return check_arguments(request, {number, text("checked"), text("protection"),
+                                       text("approvers"), text("allowed_by")});
+    if (what == "submit" && has_item)
+      return check_arguments(request, {number, text("commit"), text("tenant"), text("id"), epoch});
+    if (what == "submit") return check_arguments(request, {number, text("commit")});
+    if (what == "hold" || what == "doubt") return check_arguments(request, {number});
+    const Parameter seen{"seen", kCount};
+    if (what == "dequeue") return check_arguments(request, {number, seen});
+    if (what == "refer")
+      return check_arguments(request, {number, seen, text("commit"), text("reason")});
+    if (what == "send_back")
+      return check_arguments(request, {number,
+                                       seen,
+                                       text("commit"),
+                                       text("reason"),
+                                       text("text"),
+                                       text("base"),
+                                       {"closes", kFlag}});
+    if (what == "requeue")
+      return check_arguments(request, {text("branch"), {"protected_at", kCount}});
+    if (what == "home") return check_arguments(request, {text("branch")});
     if (what == "unprotect") return check_arguments(request, {text("branch")});
     if (what != "protect") return unknown_operation(request);
     const Parameter protection{"protection", kBytes, kTransactionBytesMax};
@@ -353,6 +515,12 @@ class ReviewHandler final : public commit::DomainHandler {
 const commit::DomainHandler* review_handler() {
   static const ReviewHandler handler;
   return &handler;
+}
+
+DomainRequest request_operation(std::string_view name, std::uint64_t number, Value::Object others) {
+  others.names.insert(others.names.begin(), "request");
+  others.values.insert(others.values.begin(), number);
+  return {review::kDomain, std::string(name), std::string(kRequestScope), std::move(others)};
 }
 
 Value commit_argument(const std::optional<CommitId>& commit) {

@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <concepts>
 #include <initializer_list>
+#include <type_traits>
 #include <utility>
 
 #include "base/util/coding.h"
 #include "txn/commit/protection.h"
+#include "txn/domain/ordered_set.h"
 
 namespace braid::domain {
 namespace review_codec {
@@ -25,8 +27,10 @@ void members(Is<RowName> auto& of, auto& each) { each(of.type, of.id, of.is_edge
 void members(Is<review::Check> auto& of, auto& each) { each(of.name, of.query, of.language); }
 void members(Is<review::Protection> auto& of, auto& each) {
   each(of.branch, of.approvals, of.checks);
-  each.last_flag(of.needs_independent);
+  each.tail(of.needs_independent, of.conditions);
 }
+void members(Is<ProposingItem> auto& of, auto& each) { each(of.tenant, of.id, of.epoch); }
+void members(Is<RequestHold> auto& of, auto& each) { each(of.number, of.until_ms); }
 void members(Is<review::Comment> auto& of, auto& each) {
   each(of.id, of.by, of.commit, of.verdict, of.text, of.row, of.is_deleted);
 }
@@ -34,6 +38,7 @@ void members(Is<StoredRequest> auto& of, auto& each) {
   each(of.number, of.title, of.source, of.source_branch.value, of.target, of.target_branch.value,
        of.state, of.opened, of.ended, of.commit, of.base, of.merge_commit, of.reviews,
        of.comment_count, of.approvals_required, of.checks);
+  each.tail(of.queue, of.submitted, of.queue_reason, of.allowed_by, of.item, of.needs_approval);
 }
 
 static_assert(static_cast<int>(Language::kGq) == 0 && static_cast<int>(Language::kCypher) == 1);
@@ -42,10 +47,14 @@ struct Encoder {
   base::ByteWriter out;
 
   void operator()(const auto&... values) { (put(values), ...); }
-  /// It is omitted unless it is set.
-  void last_flag(bool flag) {
-    if (flag) put(flag);
+  /// The last members are omitted while they have their defaults.
+  template <class T>
+  void tail(const T& first, const auto&... rest) {
+    if (first == T{} && ((rest == std::decay_t<decltype(rest)>{}) && ...)) return;
+    put(first);
+    if constexpr (sizeof...(rest) > 0) tail(rest...);
   }
+
   void put(const std::string& text) { out.bytes(text); }
   void put(const CommitId& commit) { out.array(commit.ulid.bytes); }
   template <class T>
@@ -72,10 +81,14 @@ struct Decoder {
   base::ByteReader in;
 
   void operator()(auto&... values) { (get(values), ...); }
-  void last_flag(bool& flag) {
-    flag = in.remaining() > 0;
-    if (flag && in.varint() != 1) in.fail();
+  template <class T>
+  void tail(T& first, auto&... rest) {
+    if (in.remaining() == 0) return;
+    get(first);
+    if (in.remaining() == 0 && first == T{}) in.fail();  // each record has one encoding
+    if constexpr (sizeof...(rest) > 0) tail(rest...);
   }
+
   template <class T>
   T at_most(T highest) {
     const std::uint64_t number = in.varint();
@@ -89,6 +102,7 @@ struct Decoder {
   void get(bool& flag) { flag = at_most(true); }
   void get(review::State& state) { state = at_most(review::State::kClosed); }
   void get(review::Verdict& verdict) { verdict = at_most(review::Verdict::kWithdraw); }
+  void get(review::QueueState& state) { state = at_most(review::QueueState::kSentBack); }
   void get(Language& language) { language = at_most(Language::kCypher); }
   template <class T>
   void get(std::optional<T>& value) {
@@ -137,6 +151,33 @@ std::string open_request_key(BranchIncarnation source, BranchIncarnation target)
 }
 std::string reviewer_key(std::uint64_t number, const std::string& principal) {
   return review_codec::key_of("i", {number}) + principal;
+}
+
+std::string home_key(BranchIncarnation branch) { return review_codec::key_of("b", {branch.value}); }
+
+std::string requeued_key(BranchIncarnation target) {
+  return review_codec::key_of("p", {target.value});
+}
+
+std::string queue_key(std::uint64_t number) {
+  std::string key;
+  put_ordered(key, number);
+  return key;
+}
+
+std::string encode_holds(const std::vector<RequestHold>& holds) {
+  return review_codec::encoded(holds);
+}
+
+Result<std::vector<RequestHold>> read_holds(const commit::DomainView& view, std::int64_t now_ms) {
+  BRAID_ASSIGN(const auto stored, view.get(kRequestScope, kHoldsKey));
+  if (!stored) return std::vector<RequestHold>();
+  BRAID_ASSIGN(auto holds, review_codec::decoded<std::vector<RequestHold>>(*stored));
+  // A hold that ends much later was taken while the clock was wrong.
+  std::erase_if(holds, [&](const RequestHold& each) {
+    return each.until_ms <= now_ms || each.until_ms > now_ms + (2 * review::kHoldMs);
+  });
+  return holds;
 }
 
 std::string encode_request_number(std::uint64_t number) { return review_codec::encoded(number); }

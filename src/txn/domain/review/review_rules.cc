@@ -21,6 +21,10 @@ Result<std::optional<review::Protection>> bring_up_to_date(StoredRequest& reques
   if (request.state != review::State::kOpen) return std::optional<review::Protection>();
   const manifest::Branch* const source = branches.find(request.source_branch);
   if (source->head) request.commit = source->head->id;
+  if (request.submitted != request.commit) {
+    request.queue = review::QueueState::kNone;
+    request.queue_reason.clear();
+  }
   BRAID_ASSIGN(auto protection, read_protection(view, request.target_branch));
   if (!protection) return protection;
   request.approvals_required = protection->approvals;

@@ -72,7 +72,7 @@ IndexKeys index_keys(const StoredItem& item) {
   } else if (item.state == State::kReady && item.not_before_ms != 0) {
     add(Schedule::kTimers, item.deadline_ms == 0 ? item.not_before_ms
                                                  : std::min(item.not_before_ms, item.deadline_ms));
-  } else {
+  } else if (item.state == State::kReady || item.attempt == 0) {  // a merge has no deadline
     if (item.deadline_ms != 0) add(Schedule::kTimers, item.deadline_ms);
     if (item.state != State::kReady) return keys;
     const std::string order = ordered_key(
@@ -272,6 +272,11 @@ Result<Counts*> ItemStore::counter(const std::string& selector) {
 Result<Counts> ItemStore::counts(const ClaimOptions& filter) {
   BRAID_ASSIGN(const Counts* const found,
                counter(selector_of(filter.queue, filter.resource_class, filter.fairness_group)));
+  return *found;
+}
+
+Result<Counts> ItemStore::totals() {
+  BRAID_ASSIGN(const Counts* const found, counter({}));
   return *found;
 }
 

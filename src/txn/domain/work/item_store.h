@@ -84,6 +84,8 @@ class ItemStore {
   /// The number of the next item to claim. This and counts() ignore the filter's id.
   Result<std::optional<std::uint64_t>> first_ready(const ClaimOptions& filter);
   Result<Counts> counts(const ClaimOptions& filter);
+  /// The same for all queues of the tenant.
+  Result<Counts> totals();
 
   /// These three read only what has been committed.
   Result<Position> written_at(std::uint64_t number) const;

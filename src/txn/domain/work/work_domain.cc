@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/domain/work/work_domain.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -25,7 +26,14 @@ bool is_permitted(State from, State to) {
   if (is_final(from)) return false;
   if (from == to || to == kReady || to == kCancelled || to == kDeadLetter) return true;
   if (to == kLeased) return from == kReady;
-  return to != kSubmitted && (from == kLeased || from == kRunning);
+  return from == kLeased || from == kRunning || (from == kSubmitted && to == kSucceeded);
+}
+
+/// Whether an attempt runs alone in its queue, because the merge queue has sent the item back twice
+/// or it is the last one.
+bool runs_alone(const Item& item, std::uint64_t attempt) {
+  return item.reason.starts_with(kSentBack) &&
+         attempt >= std::min<std::uint64_t>(3, item.max_attempts);
 }
 
 bool matches_filter(const Item& item, const ClaimOptions& filter) {
@@ -105,8 +113,12 @@ class WorkDecider {
     }
     BRAID_ASSIGN(item, store_.find(operation.ticket.id));
     BRAID_TRY(store_.correct_times(item, timers_));
-    BRAID_TRY(operation.kind == kCancel ? cancel(item, operation.finish.reason)
-                                        : use_lease(item, operation));
+    if (operation.kind == kSettle) {
+      BRAID_TRY(settle(item, operation));
+    } else {
+      BRAID_TRY(operation.kind == kCancel ? cancel(item, operation.finish.reason)
+                                          : use_lease(item, operation));
+    }
     if (is_final(item.state) && item.notified < item.dependants) BRAID_TRY(notify_dependants());
     return item_result(item);
   }
@@ -177,7 +189,33 @@ class WorkDecider {
         !matches_filter(item, options)) {
       return std::optional<StoredItem>();
     }
-    return std::optional(std::move(item));
+    BRAID_ASSIGN(const bool waits, waits_for_turn(item));
+    return waits ? std::nullopt : std::optional(std::move(item));
+  }
+
+  Result<bool> waits_for_turn(const Item& item) {
+    BRAID_ASSIGN(const Counts counts, store_.counts({item.queue}));
+    const std::uint64_t running = counts[static_cast<std::size_t>(State::kLeased)] +
+                                  counts[static_cast<std::size_t>(State::kRunning)];
+    if (running == 0 || runs_alone(item, item.attempt + 1)) return running > 0;
+    if (running > 1) return false;
+    BRAID_ASSIGN(const auto numbers, store_.due(Schedule::kLeases, INT64_MAX, UINT64_MAX));
+    for (const std::uint64_t number : numbers) {
+      BRAID_ASSIGN(const StoredItem other, store_.get(number));
+      if (other.queue == item.queue) return runs_alone(other, other.attempt);
+    }
+    return false;
+  }
+
+  Status settle(StoredItem& item, const Operation& operation) {
+    if (!awaits_merge(item, operation.ticket.epoch))
+      return refuse(ErrorCode::precondition_failed, "the work item does not wait for this merge",
+                    item);
+    item.reason = operation.finish.reason;
+    if (operation.finish.outcome == Finish::Outcome::kRetry) return retry_at(item, 0);
+    return move_to(item, operation.finish.outcome == Finish::Outcome::kSucceeded
+                             ? State::kSucceeded
+                             : State::kCancelled);
   }
 
   /// Renews, defers or finishes.
@@ -202,6 +240,7 @@ class WorkDecider {
       return retry_at(item, after(operation.duration_ms));
     }
     item.result = operation.finish.result;
+    if (operation.kind == Operation::Kind::kAwait) return move_to(item, State::kSubmitted);
     switch (operation.finish.outcome) {
       case Finish::Outcome::kSucceeded: return move_to(item, State::kSucceeded);
       case Finish::Outcome::kFailed: return move_to(item, State::kFailed);
@@ -249,7 +288,8 @@ class WorkDecider {
   /// Makes the transitions that follow from the time alone.
   Status refresh(StoredItem& item) {
     BRAID_TRY(store_.correct_times(item, timers_));
-    if (is_final(item.state) || item.lease().is_live(now_ms_)) return Unit{};
+    if (is_final(item.state) || item.lease().is_live(now_ms_) || awaits_merge(item, item.epoch))
+      return Unit{};
     if (item.lease().is_expired(now_ms_)) {
       // One expiry usually means that a worker died. After that, the item may be the cause.
       const std::int64_t due_ms = item.lease_until_ms + (item.attempt > 1 ? backoff_ms(item) : 0);

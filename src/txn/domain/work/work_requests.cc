@@ -15,8 +15,8 @@
 namespace braid::work {
 namespace {
 
-constexpr std::array<std::string_view, 7> kOperationNames = {"submit", "claim",  "renew", "finish",
-                                                             "defer",  "cancel", "prune"};
+constexpr std::array<std::string_view, 9> kOperationNames = {
+    "submit", "claim", "renew", "finish", "defer", "cancel", "prune", "await", "settle"};
 constexpr std::uint64_t kDelayMsMax = std::uint64_t{36'525} * 86'400'000;
 constexpr std::uint64_t kEndOfYear9999Ms = 253'402'300'799'999;
 constexpr std::uint64_t kItemAttemptsMax = 1'000'000;
@@ -57,7 +57,7 @@ void each_argument(OperationType& operation, Visit& visit) {
   if (operation.kind != Kind::kCancel) visit("epoch", operation.ticket.epoch);
   if (operation.kind == Kind::kRenew) return visit("lease_ms", operation.duration_ms);
   if (operation.kind == Kind::kDefer) visit("delay_ms", operation.duration_ms);
-  if (operation.kind == Kind::kFinish) {
+  if (operation.kind == Kind::kFinish || operation.kind >= Kind::kAwait) {
     visit("outcome", operation.finish.outcome);
     visit("result", operation.finish.result);
   }
@@ -266,6 +266,16 @@ DomainRequest defer_request(const Ticket& ticket, std::uint64_t delay_ms, std::s
   Operation operation{.kind = Operation::Kind::kDefer, .ticket = ticket, .duration_ms = delay_ms};
   operation.finish.reason = reason;
   return to_request(operation, tenant);
+}
+
+DomainRequest await_request(const Ticket& ticket, std::string_view branch,
+                            std::string_view tenant) {
+  const Finish how{.result = std::string(branch), .reason = "merge_requested"};
+  return to_request({.kind = Operation::Kind::kAwait, .ticket = ticket, .finish = how}, tenant);
+}
+
+DomainRequest settle_request(const Ticket& ticket, const Finish& finish, std::string_view tenant) {
+  return to_request({.kind = Operation::Kind::kSettle, .ticket = ticket, .finish = finish}, tenant);
 }
 
 DomainRequest prune_request(std::vector<std::uint64_t> numbers, std::string_view tenant) {

@@ -11,7 +11,17 @@
 namespace braid::work {
 
 struct Operation {
-  enum class Kind : std::uint8_t { kSubmit, kClaim, kRenew, kFinish, kDefer, kCancel, kPrune };
+  enum class Kind : std::uint8_t {
+    kSubmit,
+    kClaim,
+    kRenew,
+    kFinish,
+    kDefer,
+    kCancel,
+    kPrune,
+    kAwait,
+    kSettle
+  };
   Kind kind = Kind::kSubmit;
   std::vector<NewItem> items = {};
   ClaimOptions claim = {};
@@ -27,6 +37,17 @@ struct Operation {
 inline constexpr std::size_t kPruneItemsMax = 500;
 /// Removes those of the items that have ended and that no other item still needs.
 DomainRequest prune_request(std::vector<std::uint64_t> numbers, std::string_view tenant);
+
+/// The reason of an item whose request the merge queue has sent back begins with this.
+inline constexpr std::string_view kSentBack = "sent_back";
+/// Ends the lease. The item is `submitted` until settle_request() tells the outcome of its merge.
+DomainRequest await_request(const Ticket& ticket, std::string_view branch, std::string_view tenant);
+/// Finishes an attempt that awaits its merge, or else fails with `precondition_failed`. A retry has
+/// no delay.
+DomainRequest settle_request(const Ticket& ticket, const Finish& finish, std::string_view tenant);
+inline bool awaits_merge(const Item& item, std::uint64_t epoch) {
+  return item.state == State::kSubmitted && item.attempt > 0 && item.epoch == epoch;
+}
 
 /// Checks only the names and types of the arguments.
 Result<Operation> parse_operation(const DomainRequest& request);

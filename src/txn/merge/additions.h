@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+// The condition `additions` of a protected branch (docs/user/versions/merge-requests.md).
+// Layer: merge. Threads: any.
+#pragma once
+
+#include "txn/merge/revision_commit.h"
+
+namespace braid::merge {
+
+/// Whether the merge only inserts rows, gives nodes labels and properties, appends sentences to
+/// their texts, and lets values grow under their merge rules. A bulk merge may only insert.
+Result<bool> only_adds(const history::Store& store, const history::CommitView& target,
+                       const PlannedCommit& planned);
+
+}  // namespace braid::merge
