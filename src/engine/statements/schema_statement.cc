@@ -144,13 +144,14 @@ Result<StatementResult> execute_schema_statement(GraphCore& core, const Compiled
                                statement_digest(query, parameters), options);
   }
   // An empty write, so that the key, fence and preconditions apply.
-  const bool is_optional = is_optional_schema_statement(compiled);
-  const QueryText idle = is_optional ? query : QueryText{"RETURN 0", {}, Language::kCypher};
-  const Parameters none;
+  write::WriteRequest idle;
+  idle.digest = statement_digest(query, parameters);
+  idle.plan = [](const auto&) -> Result<write::WriteRequest::Plan> {
+    return write::WriteRequest::Plan{
+        [](const table::Image&) -> Result<table::BuiltChanges> { return table::BuiltChanges(); }};
+  };
   StatementResult result;
-  BRAID_ASSIGN(
-      result.receipt,
-      core.write(mutation_request(core, idle, is_optional ? parameters : none, options), options));
+  BRAID_ASSIGN(result.receipt, core.write(idle, options));
   result.returned.warnings = std::move(bound.warnings);
   return result;
 }

@@ -65,6 +65,20 @@ bool is_addition(schema::TypeRef type, MaybeRow before, MaybeRow after) {
 
 }  // namespace
 
+bool has_only_appended(const MergeResult& plan) {
+  const auto is_append = [](const CombinedProperty::Example& each) {
+    const auto* const earlier = each.base.as<Value::List>();
+    const auto* const later = each.theirs.as<Value::List>();
+    if (earlier == nullptr || later == nullptr)
+      return each.base.is_null() || appends_sentences(each.base, each.theirs);
+    return std::ranges::mismatch(*earlier, *later, columnar::same_value).in1 == earlier->end();
+  };
+  return std::ranges::all_of(plan.combined, [&](const CombinedProperty& each) {
+    return each.rule != "edits" ||
+           (each.rows == each.examples.size() && std::ranges::all_of(each.examples, is_append));
+  });
+}
+
 Result<bool> only_adds(const history::Store& store, const history::CommitView& target,
                        const PlannedCommit& planned) {
   if (planned.bulk != nullptr) {

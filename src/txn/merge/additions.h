@@ -12,4 +12,8 @@ namespace braid::merge {
 Result<bool> only_adds(const history::Store& store, const history::CommitView& target,
                        const PlannedCommit& planned);
 
+/// Whether the source has only appended to each value that the rule `edits` has combined. Any other
+/// edit might have come out differently if it had seen the target's.
+bool has_only_appended(const MergeResult& plan);
+
 }  // namespace braid::merge

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "txn/merge/new_rows.h"
+#include "txn/merge/row_cells.h"
 #include "txn/merge/row_merge.h"
 
 namespace braid::merge {
@@ -169,8 +170,9 @@ Status IdentityJoins::follow_successors() {
     }));
   }
   for (const Side side : {kOurs, kTheirs}) BRAID_TRY(rename(side, renames[side], true));
-  const auto keep = [](auto, auto&, table::RowImage present, const auto&) {
-    return Result<table::RowImage>(std::move(present));
+  const auto keep = [](schema::TypeRef type, auto&, table::RowImage present,
+                       table::RowImage moved) {
+    return Result<table::RowImage>(with_missing_cells(type, std::move(moved), std::move(present)));
   };
   for (const auto& base : bases_) BRAID_TRY(base->rename(renames[kBase], keep));
   return Unit{};
@@ -287,6 +289,8 @@ Status IdentityJoins::rename(Side side, const Renames& renames, bool is_named) {
       rows[kBase]->id = id;
       rows[kBase]->src = moved.src;
       rows[kBase]->dst = moved.dst;
+      BRAID_ASSIGN(MaybeRow known, base_row(side, *table, id));
+      present = with_missing_cells(type, rows[kBase], std::move(present), std::move(known));
     }
     rows[side] = std::move(moved);
     rows[opposite(side)] = present;

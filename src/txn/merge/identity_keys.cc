@@ -113,9 +113,12 @@ Result<IdentityJoins::Rows> IdentityJoins::holders_of(Side side, const MergedTab
   for (const std::string& id : ids) {
     BRAID_ASSIGN(MaybeRow holder, row(other, table, id));
     BRAID_ASSIGN(const MaybeRow here, row(side, table, id));
+    BRAID_ASSIGN(const MaybeRow base, here ? base_row(side, table, id) : MaybeRow());
     // A row whose key this side has changed will not keep it.
-    if (holder && has_key(*others.record, key, *holder, *values) &&
-        (!here || has_key(type, key, *here, *values)))
+    const bool keeps_key =
+        !here || has_key(type, key, *here, *values) ||
+        (base && table::key_values(type, key, *base) == table::key_values(type, key, *here));
+    if (holder && has_key(*others.record, key, *holder, *values) && keeps_key)
       found.push_back(*std::move(holder));
   }
   return found;
@@ -224,6 +227,13 @@ Status IdentityJoins::join_row(Side side, const MergedTable& table,
   if (partners.size() != 1) return Unit{};
   const auto& [id, partner] = *partners.begin();
   BRAID_TRY(note_identifiers(side, table, own, partner));
+  // The other side may have given the partner its key, which is then no change of this side.
+  BRAID_ASSIGN(const MaybeRow here, row(side, table, id));
+  if (here && key != keys.end()) {
+    table::RowImage renamed = own;
+    copy_key(*type.record, *key, *here, renamed);
+    BRAID_TRY(own_[side]->replace({type->id, own.id}, std::move(renamed)));
+  }
   renames[{type->id, own.id}] = id;
   survivors_.emplace(table.type()->id, id);
   const std::string properties =

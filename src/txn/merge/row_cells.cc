@@ -76,6 +76,20 @@ table::RowImage with_cells(schema::TypeRef type, MaybeRow from, MaybeRow to,
   return std::move(to).value_or(table::RowImage());
 }
 
+table::RowImage with_missing_cells(schema::TypeRef type, MaybeRow from, MaybeRow to,
+                                   MaybeRow earlier) {
+  const RowCells row(type, {&from, &to, &earlier});
+  BRAID_ASSERT(from && to);
+  for (const Cell& cell : row.cells()) {
+    const auto lacks = [&](const MaybeRow& each) {
+      return !each || each->values[cell.front().property].is_null();
+    };
+    if (!cell.front().is_endpoint() && lacks(to) && lacks(earlier)) copy_cell(*from, *to, cell);
+  }
+  row.restore(to);
+  return std::move(to).value_or(table::RowImage());
+}
+
 table::RowImage without_values(schema::TypeRef type, const table::RowImage& row) {
   table::RowImage bare{row.id, row.src, row.dst, std::vector<Value>(row.values.size())};
   if (!type->is_schemaless) return bare;

@@ -50,6 +50,11 @@ class RowCells {
 table::RowImage with_cells(schema::TypeRef type, MaybeRow from, MaybeRow to,
                            const CellNames& names);
 
+/// Returns `to` with the values of `from` that neither it nor its version `earlier` has. A row that
+/// takes the place of another inherits those.
+table::RowImage with_missing_cells(schema::TypeRef type, MaybeRow from, MaybeRow to,
+                                   MaybeRow earlier = {});
+
 /// The row's id and ends, without labels and values.
 table::RowImage without_values(schema::TypeRef type, const table::RowImage& row);
 

@@ -19,7 +19,7 @@ class TouchedRows {
     for (const Side side : {kTheirs, kOurs}) {
       for (const auto& entry : sides_.tables) {
         const MergedTable& table = entry.second;
-        if (side == kOurs && !table.type().is_edge) continue;
+        if (side == kOurs && (!table.type().is_edge || !has_source_edges())) continue;
         BRAID_ASSIGN(history::IdMerge ids, sides_.candidates(table, side));
         BRAID_TRY(visit_ids(sides_.changes.store(), ids, [&](const std::string& id) -> Status {
           return is_touched_ ? Unit{} : visit(table, side, id);
@@ -30,6 +30,15 @@ class TouchedRows {
   }
 
  private:
+  /// Without any, the edges that the target has written need not be read.
+  bool has_source_edges() const {
+    return !written_[kTheirs].empty() ||
+           std::ranges::any_of(sides_.tables, [this](const auto& entry) {
+             return entry.second.type().is_edge &&
+                    source_->has_row_with(entry.first, table::RowUse::kAsserted);
+           });
+  }
+
   Status visit(const MergedTable& table, Side side, const std::string& id) {
     BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(id));
     const NamedTable& names = sides_.names(table.type()->id);

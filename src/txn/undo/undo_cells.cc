@@ -5,10 +5,12 @@
 #include <array>
 #include <iterator>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "base/value/value_codec.h"
 #include "storage/schema/load_declaration.h"
+#include "storage/table/declared_keys.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/merged_edits.h"
@@ -57,6 +59,37 @@ std::set<Sides<std::string>> disputed_sentences(const Sides<MaybeRow>& rows, std
 bool is_delete_against_update(const Sides<MaybeRow>& rows) {
   return rows[kOurs].has_value() != rows[kTheirs].has_value() && rows[kOurs] != rows[kBase] &&
          rows[kTheirs] != rows[kBase];
+}
+
+/// Repeats a change of a list on `shorter`, which lacks items that undone work had appended.
+/// Nullopt unless it only lacks items, each of which both other lists have once.
+std::optional<Value> without_undone_items(const Value& before, const Value& shorter,
+                                          const Value& after) {
+  const auto bytes_of = [](const Value& list) {
+    std::vector<std::string> items;
+    for (const Value& item : *list.as<Value::List>()) items.push_back(table::key_bytes({&item, 1}));
+    return items;
+  };
+  if (!before.is<Value::List>() || !shorter.is<Value::List>() || !after.is<Value::List>())
+    return std::nullopt;
+  const auto [earlier, kept, later] =
+      std::tuple(bytes_of(before), bytes_of(shorter), bytes_of(after));
+  std::multiset<std::string> lacked(earlier.begin(), earlier.end());
+  auto next = kept.begin();
+  for (const std::string& item : earlier) {
+    if (next != kept.end() && *next == item) lacked.erase(lacked.find(*next++));
+  }
+  const auto is_once = [](const auto& items) {
+    return [&items](const std::string& item) { return std::ranges::count(items, item) == 1; };
+  };
+  if (next != kept.end() || !std::ranges::all_of(lacked, is_once(earlier)) ||
+      !std::ranges::all_of(lacked, is_once(later)))
+    return std::nullopt;
+  Value::List result;
+  for (std::size_t i = 0; i < later.size(); ++i) {
+    if (!lacked.contains(later[i])) result.push_back((*after.as<Value::List>())[i]);
+  }
+  return Value(std::move(result));
 }
 
 }  // namespace
@@ -112,8 +145,10 @@ std::optional<Value> RowSteps::combine_step(const RowCells& row, const Cell& cel
   const Value& other = onto.values[column];
   if (!rule) return combine_plans(was, other, is);
   if (is.is_null()) return std::nullopt;
-  if (!is_extreme(*rule))
-    return apply_rule(*rule, was, other.is_null() ? neutral_value(*rule, is) : other, is);
+  if (!is_extreme(*rule)) {
+    auto both = apply_rule(*rule, was, other.is_null() ? neutral_value(*rule, is) : other, is);
+    return both || rule != MergeRule::edits ? both : without_undone_items(was, other, is);
+  }
   if (other.is_null()) return is;
   // A commit that moved the value against its rule has overwritten it.
   const auto extreme = was.is_null() ? std::optional(is) : apply_rule(*rule, {}, was, is);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "storage/table/declared_keys.h"
+#include "txn/merge/row_cells.h"
 #include "txn/undo/undo_history.h"
 
 namespace braid::merge::undo {
@@ -177,10 +178,14 @@ Status History::follow_joins(const Step& merge, const RowKey& key, std::optional
     BRAID_ASSIGN(Sides<MaybeRow> moved, versions_at(merge, at->second, stage, steps));
     BRAID_TRY(follow_references(merge, key.table, stage, moved));
     BRAID_ASSIGN(const MaybeRow result, versions_.row(merge.commit->position, key));
+    const MaybeRow known = inputs[kBase];
     for (const Side side : {kBase, kOurs, kTheirs}) {
       MaybeRow& row = moved[side];
       if (!row) continue;
       row->id = key.id;
+      if (inputs[side] && moved[kBase])
+        inputs[side] =
+            with_missing_cells(versions_.type(key.table), moved[kBase], inputs[side], known);
       if (!inputs[side]) {
         inputs[side] = row;
       } else if (side != kBase) {

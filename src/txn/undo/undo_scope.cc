@@ -270,12 +270,14 @@ Status Scope::examine_merge(Step& step) {
     for (const Stage stage : {kBefore, kAfter})
       (brought != nullptr && brought->is_skipped(stage) ? has_skipped : has_other)[stage] = true;
   }
+  // Later merges rely on the ids that it has given to rows of its own branch.
+  const bool keeps_joins = !step.commit->joined.empty() && step.commit->branch != branch();
   for (const Stage stage : {kBefore, kAfter}) {
     const auto is_omitted = [&](Position position) {
       const Step* const own = find(position);
       return own != nullptr && own->is_omitted[stage];
     };
-    step.is_emptied[stage] = has_skipped[stage] && !has_other[stage];
+    step.is_emptied[stage] = has_skipped[stage] && !has_other[stage] && !keeps_joins;
     step.has_omitted_side[stage] = std::ranges::any_of(sides.brought, is_omitted) ||
                                    std::ranges::any_of(sides.own, is_omitted);
   }

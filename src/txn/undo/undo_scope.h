@@ -50,7 +50,7 @@ struct Step {
   // Of a recomputed merge.
   Commits bases = {};
   Commits brought = {};
-  /// It brings only skipped commits and merges.
+  /// It brings only skipped commits and merges, and is no join on another branch.
   Stages<bool> is_emptied = {};
   /// One of its sides has an omitted commit that the other lacks.
   Stages<bool> has_omitted_side = {};

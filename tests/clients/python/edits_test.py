@@ -135,6 +135,13 @@ class Lists(EditsCase):
         self.diverge(["a", "b"], ["b"], ["a"])
         self.assertEqual(self.disputes(), [(["a", "b"], ["b"], ["a"])])
 
+    def test_a_reverted_append_goes_although_a_later_write_removed_another_item(self):
+        self.diverge(["a"], ["a", "x"], ["a"])
+        append = self.graph.log()[0].id
+        self.graph.execute("MATCH (e) SET e.text = e.text[1..] + 'y'")
+        self.graph.revert(append)
+        self.assertEqual(self.text(), ["y"])
+
     def test_a_picked_append_is_not_merged_twice(self):
         self.diverge(["a"], ["a", "x"], ["a", "y"])
         self.graph.cherry_pick(self.theirs)

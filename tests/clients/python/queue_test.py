@@ -21,13 +21,16 @@ class QueueCase(BranchesCase):
         self.start(*START, branches=())
         self.graph.protect(merge_if=merge_if, **more)
 
+    def actor(self, name):
+        return self.enterContext(braid.open(self.path, actor=name))
+
     def draft(self, statement):
         branch = self.graph.create_branch(f"b{next(self.serial)}")
-        branch.execute(statement, actor="agent")
+        self.actor("agent").on(branch.branch).execute(statement)
         return branch
 
     def submit(self, branch):
-        return self.graph.request(self.graph.open_request(branch, "t", actor="agent"))
+        return self.graph.request(self.actor("agent").open_request(branch.branch, "t"))
 
     def outcome(self, request):
         now = self.graph.request(request.number)
@@ -57,10 +60,10 @@ class Conditions(QueueCase):
     def test_an_approval_merges_and_a_rejection_blocks(self):
         self.protect()
         request = self.submit(self.draft(ANN + "SET p.n = 1"))
-        request.reject(actor="strict")
+        self.actor("strict").request(request.number).reject()
         request.approve()
         self.assertEqual(self.outcome(request), ("open", "referred", "rejected"))
-        request.withdraw(actor="strict")
+        self.actor("strict").request(request.number).withdraw()
         self.assertEqual(self.outcome(request), ("merged", "approvals", None))
         self.assertEqual(self.graph.log()[0].actor, "merge-queue")
 
@@ -92,7 +95,8 @@ class Conditions(QueueCase):
 
     def test_a_condition_needs_a_query_and_a_name_of_its_own(self):
         self.protect()
-        for wrong in "other", {"additions": "RETURN 1"}, {"approvals": "RETURN 1"}, {"x": "CREATE ()"}:
+        for wrong in ("other", {"additions": "RETURN 1"}, {"approvals": "RETURN 1"},
+                      {"x": "CREATE ()"}):
             with self.subTest(wrong), self.assertRaises(braid.Error):
                 self.graph.protect(merge_if=wrong)
 
@@ -145,13 +149,25 @@ class WorkItems(QueueCase):
         self.assertEqual((self.ann("n"), self.graph.requests()), (8, []))
         self.assertEqual([each.name for each in self.graph.branches()], ["main"])
 
+    def test_a_task_that_rewrites_a_text_runs_again_on_the_other_task_s_sentence(self):
+        self.protect(ALWAYS)
+        self.graph.submit("q", "x")
+
+        def rewrite(item):
+            item.graph.execute(ANN + "SET p.text = toLower(p.text)")
+            if item.attempt == 1:
+                self.submit(self.draft(ANN + "SET p.text = p.text + ' C.'"))
+
+        self.graph.work("q", rewrite, drain=True, on_branch=True)
+        self.assertEqual(self.ann("text"), "a. b. c.")
+
     def test_a_dependant_waits_for_the_merge_and_a_closed_request_cancels_its_item(self):
         self.protect()
         self.graph.command("work submit", queue="q", id="first", payload="x")
         self.graph.command("work submit", queue="q", id="second", payload="x", depends_on=["first"])
         self.drain(ANN + "SET p.n = p.n + 1")
         self.assertEqual(self.item("first"), ("submitted", "merge_requested"))
-        self.graph.request(1).approve(actor="reviewer")
+        self.actor("reviewer").request(1).approve()
         self.assertEqual(self.item("first"), ("succeeded", "merged"))
         self.drain(ANN + "SET p.n = p.n + 1")
         self.assertEqual(self.rows(ANN + "RETURN p.n", self.graph.on(self.graph.request(2).source)),

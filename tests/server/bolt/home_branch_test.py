@@ -6,12 +6,12 @@ import unittest
 from driver_case import DriverCase, rows, scalar
 
 EVERYTHING = {"version": 1, "rules": [
-    {"id": "all", "allow": {"actors": "any", "actions": ["*", "branch_review"]}}]}
+    {"id": "all", "allow": {"actors": "*", "actions": ["*", "branch_review"]}}]}
 ADD = "CREATE (:Entity {name: 'new'})"
 
 
 class HomeBranchTest(DriverCase):
-    def start(self, policy=None, **news):
+    def prepare(self, policy=None, **news):
         self.create_shop()
         self.braid("mutate", "-e", "CREATE (:Entity {name: 'old'})")
         self.braid("mutate", "-e", "CREATE FULLTEXT INDEX t FOR (e:Entity) ON EACH [e.name]")
@@ -25,11 +25,11 @@ class HomeBranchTest(DriverCase):
                                     "branch": branch}, token="token-ada")
         return [row["name"] for row in found["rows"]]
 
-    def command(self, name, actor="news", status=200, **fields):
+    def command(self, name, /, actor="news", status=200, **fields):
         return self.post(f"commands/{name}", fields, token=f"token-{actor}", status=status)
 
     def test_each_interface_uses_the_home_branch(self):
-        self.start()
+        self.prepare()
         self.assertEqual(scalar(self.news, "MATCH (e) RETURN count(e)"), 1)
         self.news.execute_write(rows, "MATCH (e) DELETE e CREATE (:Entity {name: 'bolt'})")
         self.post("mutate", {"query": "CREATE (:Entity {name: 'http'})"}, token="token-news")
@@ -42,7 +42,7 @@ class HomeBranchTest(DriverCase):
                                        token="token-news")["rows"]), 3)
 
     def test_no_other_branch_is_written_whatever_the_policy_allows(self):
-        self.start()
+        self.prepare()
         rows(self.news, ADD)
         main = self.new_session("shop/main", self.new_driver(auth=("news", "token-news")))
         self.assertEqual(scalar(main, "MATCH (e) RETURN count(e)"), 1)
@@ -55,7 +55,7 @@ class HomeBranchTest(DriverCase):
         self.assertEqual(self.names(), ["old"])
 
     def test_the_home_branch_takes_the_merge_of_its_request(self):
-        self.start()
+        self.prepare()
         self.command("branch/protect", "ada", name="main", merge_if=["additions"])
         rows(self.news, ADD)
         self.post("mutate", {"query": "CREATE (:Entity {name: 'other'})"}, token="token-other")
@@ -65,8 +65,8 @@ class HomeBranchTest(DriverCase):
         self.assertEqual(self.names("news/draft"), ["new", "old", "other"])
 
     def test_a_declaration_that_changes_nothing_needs_no_right(self):
-        self.start({"version": 1, "rules": [
-            {"id": "all", "allow": {"actors": "any", "actions": ["read", "change"]}}]})
+        self.prepare({"version": 1, "rules": [
+            {"id": "all", "allow": {"actors": "*", "actions": ["read", "change"]}}]})
         declare = "CREATE FULLTEXT INDEX {} IF NOT EXISTS FOR (e:Entity) ON EACH [e.{}]"
         rows(self.news, declare.format("t", "name"))
         self.news.execute_write(rows, declare.format("t", "name"))
@@ -75,8 +75,8 @@ class HomeBranchTest(DriverCase):
                           declare.format("u", "text"))
 
     def test_no_copy_of_main_is_made_for_an_actor_who_may_not_read_it(self):
-        self.start({"version": 1, "rules": [{"id": "own", "allow": {
-            "actors": "any", "actions": ["read", "change"], "branches": ["$actor/*"]}}]})
+        self.prepare({"version": 1, "rules": [{"id": "own", "allow": {
+            "actors": "*", "actions": ["read", "change"], "branches": ["$actor/*"]}}]})
         self.assert_fails("ClientError.Database.DatabaseNotFound", rows, self.news,
                           "MATCH (e) RETURN e")
 

@@ -148,6 +148,7 @@ class MergeQueue {
       request_.submitted = history::info_of(*root.branch(request_.source_branch)).commit;
     // The work of a cancelled item is not wanted, unless a person approves it.
     is_cancelled_ = request_.item && !attempts;
+    may_repeat_ = attempts.value_or(0) > 0;
     const Result<MergeResult> merged = merge();
     if (merged && merged->receipt) return true;
     if (!merged && !is_lasting(merged.error())) return merged.error();
@@ -156,7 +157,7 @@ class MergeQueue {
       outcome_ = {reason == "touched" ? Outcome::Kind::kSentBack : Outcome::Kind::kReferred, reason,
                   merged.error().message()};
     }
-    BRAID_TRY(carry_out(root, attempts.value_or(0) > 0));
+    BRAID_TRY(carry_out(root));
     return false;
   }
 
@@ -187,17 +188,17 @@ class MergeQueue {
   }
 
   /// The request of the last attempt stays open for a person.
-  Status carry_out(const manifest::Root& root, bool may_repeat) {
+  Status carry_out(const manifest::Root& root) {
     if (outcome_.kind == Outcome::Kind::kStays) return Unit{};
     if (outcome_.kind == Outcome::Kind::kLeaves) return commit({operation("dequeue")});
     Value::Object fields = columnar::make_fields(
         {{"commit", domain::commit_argument(request_.submitted)}, {"reason", outcome_.reason}});
-    if (outcome_.kind == Outcome::Kind::kReferred || (request_.item && !may_repeat))
+    if (outcome_.kind == Outcome::Kind::kReferred || (request_.item && !may_repeat_))
       return commit({operation("refer", std::move(fields))});
     columnar::append_field(fields, "text",
                            outcome_.message + "; do the work again on the present target");
     columnar::append_field(fields, "base", domain::commit_argument(request_.base));
-    columnar::append_field(fields, "closes", may_repeat);
+    columnar::append_field(fields, "closes", may_repeat_);
     std::vector operations{operation("send_back", std::move(fields))};
     if (const auto& item = request_.item) {
       BRAID_ASSIGN(const write::Gateway gateway, core_.enter(write::Method::review, options_));
@@ -264,6 +265,9 @@ class MergeQueue {
     BRAID_ASSIGN(merge::MergePlan made,
                  merge::plan_requested_merge(store, target, request_.source,
                                              request_.item.has_value(), context, how));
+    if (may_repeat_ && !is_approved && !merge::has_only_appended(made.result))
+      return refuse(kSentBack,
+                    {"touched", "the work edits a value that the target has changed since", {}});
     if (!present.request.checks.empty()) context.lock->release();  // they may be slow
     Readiness found;
     BRAID_TRY(assess_plan(permit_, core_, target, present, made, /*warns=*/false, found));
@@ -313,6 +317,8 @@ class MergeQueue {
   domain::StoredRequest request_;
   Position seen_;
   bool is_cancelled_ = false;
+  /// Its work item has an attempt left.
+  bool may_repeat_ = false;
   Outcome outcome_;
 };
 
