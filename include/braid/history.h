@@ -81,6 +81,11 @@ struct HistoryOptions {
   bool all_parents = false;
   /// 0: all.
   std::uint64_t limit = 0;
+  /// Graph::history() lists only the commits whose actor, purpose and one of whose sources contain
+  /// these texts. The case of ASCII letters does not matter.
+  std::string actor = {};
+  std::string purpose = {};
+  std::string source = {};
 };
 
 /// Names one node or edge. In a schemaless graph, `type` is a label or an edge type, and `id` is

@@ -177,7 +177,11 @@ struct BuiltOn {
 };
 
 struct UndoReport {
+  static constexpr std::size_t kListed = 100;
+
   BuiltOn built_on = {};
+  /// A plan has the first kListed rows that it changes, unless they do not fit in memory.
+  std::vector<RowDiff> rows = {};
 };
 
 struct MergeResult {

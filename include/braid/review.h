@@ -22,6 +22,9 @@
 
 namespace braid::review {
 
+/// A refresh begins each doubt with these words, in the description or a comment of its request.
+inline constexpr std::string_view kDoubtPrefix = "A refresh has proposed a doubtful version. ";
+
 struct Proposal {
   /// Both are branches.
   std::string source;
@@ -76,13 +79,18 @@ struct Assessment {
   /// The outcome of the first check that has not passed, if there is one.
   std::optional<CheckOutcome> checks = {};
   std::optional<bool> is_ready = {};
+  /// The distinct values of Blocker::reason.
+  std::vector<std::string> blockers = {};
+  /// The caller may take the next step: approve it, merge it, or resolve its conflicts.
+  std::optional<bool> needs_caller = {};
 };
 
 /// `already_exists` {request} if these branches have an open request.
 Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal,
                            const WriteOptions& options = {});
 /// Runs Graph::undo() on a new branch of `options.branch`, and opens a request to merge that. A
-/// retry with the same key completes the same steps. The strategy is kFail, kOurs or kTheirs.
+/// retry with the same key completes the same steps. The strategy is kFail, kOurs or kTheirs. If an
+/// open request reverts the same commit, it returns that one, with a plan and no receipt.
 Result<UndoRequest> open_undo(Graph& graph, const Undo& what, const MergeOptions& options = {});
 /// Newest first.
 Result<std::vector<Request>> list(const Graph& graph, const ListOptions& options = {});

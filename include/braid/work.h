@@ -58,6 +58,8 @@ struct ListOptions {
   std::string after = {};
   /// 0: no limit.
   std::uint64_t limit = 0;
+  /// Only the open items that would be cancelled with the item of this id.
+  std::string dependants_of = {};
 };
 
 struct PruneOptions {

@@ -88,6 +88,8 @@ struct Item : NewItem {
   std::string result = {};
   /// Of the last failure, deferral or cancellation.
   std::string reason = {};
+  /// The lease has run out, and no claim has noticed that yet. It is not stored.
+  bool is_expired = false;
 };
 
 /// An empty filter matches every item.

@@ -143,6 +143,10 @@ Result<bool> is_dead_attempt(std::string_view branch, bool is_proposed, std::str
   return !is_proposed && number > 0 && number <= submitted;  // it was pruned
 }
 
+bool has_expired_lease(const Item& item, const commit::DecideContext& at) {
+  return item.lease_until_ms != 0 && item.lease_until_ms <= at.time_ms;
+}
+
 Status add_queue_stats(const commit::DecideContext& at, const std::string& tenant,
                        std::vector<QueueStats>& all) {
   ItemStore store(at.view, tenant);
@@ -379,6 +383,7 @@ Result<Item> Queues::show(std::string_view id) const {
                            ItemStore store(at.view, tenant_);
                            BRAID_ASSIGN(StoredItem item, store.find(id));
                            BRAID_ASSIGN(item.depends_on, store.dependencies(item.number));
+                           item.is_expired = has_expired_lease(item, at);
                            return static_cast<Item&&>(item);
                          });
 }
@@ -388,18 +393,34 @@ Result<std::vector<Item>> Queues::list(const ListOptions& options) const {
   if (!options.after.empty()) {
     BRAID_ASSIGN(last, show(options.after));
   }
-  std::vector<Item> items;
-  const auto visit = [&](Item& item) {
-    if (!options.queue.empty() && item.queue != options.queue) return true;
-    if (options.state && item.state != *options.state) return true;
-    items.push_back(std::move(item));
-    return items.size() != options.limit;
+  const auto read = [&](const commit::DecideContext& at) -> Result<std::vector<Item>> {
+    ItemStore store(at.view, tenant_);
+    std::vector<Item> items;
+    // An item is submitted after its dependencies, so one pass finds the indirect ones too.
+    std::set<std::string> cancelled{options.dependants_of};
+    Status outcome = Unit{};
+    const auto visit = [&](Item& item) {
+      if (!options.dependants_of.empty()) {
+        if (item.state != State::kSubmitted || item.run_anyway) return true;
+        const auto needed = store.dependencies(item.number);
+        if (!needed) outcome = needed.error();
+        const auto is_cancelled = [&](const std::string& id) { return cancelled.contains(id); };
+        if (!needed || std::ranges::none_of(*needed, is_cancelled)) return needed.ok();
+        cancelled.insert(item.id);
+      }
+      if (item.number <= last.number) return true;
+      if (!options.queue.empty() && item.queue != options.queue) return true;
+      if (options.state && item.state != *options.state) return true;
+      item.is_expired = has_expired_lease(item, at);
+      items.push_back(std::move(item));
+      return items.size() != options.limit;
+    };
+    if (!options.dependants_of.empty()) BRAID_TRY(store.find(options.dependants_of));
+    BRAID_TRY(store.scan(options.dependants_of.empty() ? last.number : 0, visit));
+    BRAID_TRY(outcome);
+    return items;
   };
-  BRAID_TRY(read_work<Unit>(graph_, need::domain_read(kDomain, tenant_),
-                            [&](const commit::DecideContext& at) {
-                              return ItemStore(at.view, tenant_).scan(last.number, visit);
-                            }));
-  return items;
+  return read_work<std::vector<Item>>(graph_, need::domain_read(kDomain, tenant_), read);
 }
 
 Result<Backlog> Queues::poll(const ClaimOptions& options) const {

@@ -40,12 +40,22 @@ Value::Object request_summary(const review::Request& request) {
 }
 
 Value::Object queue_facts(const review::Request& request) {
-  const auto text = [](std::string_view given) {
-    return given.empty() ? Value() : Value(std::string(given));
+  return make_fields({{"queue", text_or_null(std::string(name_of(request.queue)))},
+                      {"queue_reason", text_or_null(request.queue_reason)},
+                      {"allowed_by", text_or_null(request.allowed_by)}});
+}
+
+Value::List doubts_of(const RequestPage& page) {
+  Value::List doubts;
+  const auto add = [&](std::string_view text) {
+    if (const std::size_t at = text.rfind(review::kDoubtPrefix); at != std::string_view::npos)
+      doubts.emplace_back(std::string(text.substr(at + review::kDoubtPrefix.size())));
   };
-  return make_fields({{"queue", text(name_of(request.queue))},
-                      {"queue_reason", text(request.queue_reason)},
-                      {"allowed_by", text(request.allowed_by)}});
+  add(page.request.description);
+  for (const review::Comment& each : page.comments) {
+    if (each.by.principal == page.request.opened.principal) add(each.text);
+  }
+  return doubts;
 }
 
 Value comment_value(const review::Comment& comment) {
@@ -134,7 +144,7 @@ Value check_value(const review::CheckResult& result, bool keeps_types) {
 QueryResult request_rows(const std::vector<review::Assessment>& requests) {
   QueryResult rows{request_summary({}).names, {}};
   rows.columns.insert(rows.columns.end(), {"size", "conflicts", "checks", "ready", "queue",
-                                           "queue_reason", "allowed_by"});
+                                           "queue_reason", "allowed_by", "blockers", "needs_you"});
   const auto cell = [](const auto& part) { return part ? Value(*part) : Value(); };
   for (const review::Assessment& each : requests) {
     std::vector<Value>& row = rows.rows.emplace_back(request_summary(each.request).values);
@@ -142,6 +152,8 @@ QueryResult request_rows(const std::vector<review::Assessment>& requests) {
                {cell(each.size), cell(each.conflicts),
                 each.checks ? Value(outcome_text(*each.checks)) : Value(), cell(each.is_ready)});
     std::ranges::move(queue_facts(each.request).values, std::back_inserter(row));
+    row.push_back(text_or_null(fmt::format("{}", fmt::join(each.blockers, " "))));
+    row.push_back(cell(each.needs_caller));
   }
   return rows;
 }
@@ -170,6 +182,7 @@ Value::Object request_object(const RequestPage& page) {
                    {"reviews", reviews},
                    {"comments", comments}}));
   append_fields(object, queue_facts(request));
+  append_field(object, "doubts", doubts_of(page));
   append_field(object, "changes_available", page.changes.has_value());
   append_fields(object, review_changes_object(page.changes.value_or(review::Changes{})));
   return object;

@@ -132,7 +132,8 @@ bool may_remove_names(const algebra::Statement& statement) {
 }
 
 Result<std::vector<Warning>> MissingNames::warnings(const algebra::Statement& statement,
-                                                    const runtime::Source& source) {
+                                                    const runtime::Source& source,
+                                                    const table::Image* staged) {
   // After so many commits, names that were found are looked up only once in so many more.
   constexpr std::uint64_t kRecheckInterval = 64;
   std::vector<Warning> texts;
@@ -167,7 +168,13 @@ Result<std::vector<Warning>> MissingNames::warnings(const algebra::Statement& st
     const env::Lock lock(mutex_);
     state_ = state;
   }
-  for (auto& [probe, text] : state.missing) texts.push_back(std::move(text));
+  for (auto& [probe, text] : state.missing) {
+    BRAID_ASSIGN(const bool is_staged, staged == nullptr
+                                           ? Result<bool>(false)
+                                           : index::has_name(*staged, name_set_of(probe, source),
+                                                             probe.name, source.indexes));
+    if (!is_staged) texts.push_back(std::move(text));
+  }
   return texts;
 }
 

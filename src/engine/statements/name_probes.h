@@ -36,9 +36,12 @@ bool may_remove_names(const algebra::Statement& statement);
 /// Looks up the names of one statement in the indexes, and remembers the result.
 class MissingNames {
  public:
-  /// None under row rules, since even the lack of a warning would tell of a hidden row.
+  /// None under row rules, since even the lack of a warning would tell of a hidden row. A name is
+  /// not missing if `staged`, the image of a transaction that began at the source, has it.
   Result<std::vector<Warning>> warnings(const algebra::Statement& statement,
-                                        const runtime::Source& source) BRAID_EXCLUDES(mutex_);
+                                        const runtime::Source& source,
+                                        const table::Image* staged = nullptr)
+      BRAID_EXCLUDES(mutex_);
 
  private:
   struct State {

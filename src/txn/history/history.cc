@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/util/ascii.h"
 #include "base/util/quoting.h"
 #include "base/value/convert.h"
 #include "base/value/value_codec.h"
@@ -373,12 +374,21 @@ Result<std::vector<CommitInfo>> list_ancestors(const Store& store, const manifes
   BRAID_ASSIGN(const Revision start, start_of(store, root, options));
   AncestorWalk walk(store, options.all_parents);
   walk.start_at(start);
+  const auto has = [](std::string_view text, std::string_view part) {
+    return part.empty() ||
+           !std::ranges::search(text, part, {}, base::to_lower, base::to_lower).empty();
+  };
+  const auto is_source = [&](const std::string& name) { return has(name, options.source); };
   std::vector<CommitInfo> commits;
   while (options.limit == 0 || commits.size() < options.limit) {
     BRAID_ASSIGN(auto at, walk.next());
     if (!at) break;
     BRAID_ASSIGN(const ReadCommit read, as_commit(store, std::move(at->record)));
-    BRAID_ASSIGN(commits.emplace_back(), listed_info(store, root, read));
+    BRAID_ASSIGN(CommitInfo info, listed_info(store, root, read));
+    if (has(info.actor.value_or(info.principal), options.actor) &&
+        has(info.purpose, options.purpose) &&
+        (options.source.empty() || std::ranges::any_of(info.sources, is_source)))
+      commits.push_back(std::move(info));
   }
   return commits;
 }

@@ -15,6 +15,7 @@
 #include "txn/load/refresh_plan.h"
 #include "txn/merge/foreseen_plan.h"
 #include "txn/merge/merge_receipt.h"
+#include "txn/merge/planned_rows.h"
 #include "txn/merge/request_endings.h"
 #include "txn/revise/join.h"
 #include "txn/revise/request_holds.h"
@@ -392,6 +393,10 @@ Result<MergeResult> preview_replay(const history::Store& store, const CommitView
   if (plan.commit && plan.result.changes.empty() && plan.commit->catalog == nullptr &&
       std::ranges::count(plan.commit->marks, table::MarkKind::kOmitted, &table::Mark::kind) == 0)
     plan.result.outcome = Outcome::kAlreadyUpToDate;
+  if (plan.commit && plan.result.undo) {
+    BRAID_ASSIGN(plan.result.undo->rows,
+                 first_planned_rows(target, *plan.commit, UndoReport::kListed));
+  }
   return std::move(plan.result);
 }
 

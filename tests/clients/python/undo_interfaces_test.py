@@ -81,7 +81,11 @@ class Interface(LocalCase):
         opened = self.graph.revert("HEAD", request=True, key="k")
         self.assertEqual((self.age(), self.age(self.graph.on(opened.branch))), (1, 36))
         request = self.graph.request(opened.request)
-        self.assertEqual((request.title, request.source), (f"Revert {mistake}", opened.branch))
+        self.assertEqual((request.title, request.source),
+                         ("Revert a change of Person", opened.branch))
+        self.assertIn(mistake, request.description)
+        second = self.graph.revert(mistake, request=True)
+        self.assertEqual((second.request, second.commit), (opened.request, None))
         request.merge(delete_source=True)
         again = self.graph.revert("HEAD", request=True, key="k")
         self.assertEqual((again.request, again.commit, again.receipt.replayed),

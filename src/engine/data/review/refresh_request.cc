@@ -64,7 +64,7 @@ Status delete_unproposed_branches(Graph& graph, const WriteOptions& options,
 std::string doubts_text(const MergeResult& result) {
   for (const Warning& warning : result.warnings) {
     if (warning.code() == "doubtful_version")
-      return "A refresh has proposed a doubtful version. " + std::string(warning.message());
+      return std::string(review::kDoubtPrefix) + std::string(warning.message());
   }
   return {};
 }

@@ -147,6 +147,30 @@ class Assessor {
     return found;
   }
 
+  /// Assessment::needs_caller. A request that was sent back waits for its author.
+  Result<bool> needs_caller(const std::vector<std::string>& blockers) const {
+    const domain::StoredRequest& request = present_.request;
+    const auto has = [&](const char* reason) { return std::ranges::count(blockers, reason) > 0; };
+    const auto may = [&](Action action, std::string_view from, std::string_view into) {
+      return permit_.allows(need::action(
+          {.action = action, .branch = from, .target_branch = into, .is_probe = true}));
+    };
+    const bool is_repeated = request.queue == QueueState::kSentBack;
+    if (permit_.caller() != nullptr && permit_.caller()->rows != nullptr) return false;
+    if (is_repeated || has("rejected") || has("held")) return false;
+    if (blockers.empty()) return may(Action::kBranchMerge, request.source, request.target);
+    if (has("conflicts")) return may(Action::kBranchMerge, request.target, request.source);
+    if (blockers.size() > 1 || !has("approvals")) return false;
+    const std::string own =
+        store_.names.principal_of(store_.graph, (*permit_.options(WriteOptions())).actor);
+    const auto is_own = [&](const Review& each) { return each.counts && each.by.principal == own; };
+    if (request.opened.principal == own || std::ranges::any_of(request.reviews, is_own))
+      return false;
+    BRAID_ASSIGN(const auto writers, engine::barred_writers(store_, *root_, present_));
+    if (writers.contains(own)) return false;
+    return may(Action::kBranchReview, request.source, request.target);
+  }
+
   /// Requires: is_open().
   Result<std::uint64_t> size() const {
     if (const auto known = kept_.size(versions_)) return *known;
@@ -219,6 +243,9 @@ Status set_part(Result<Part> found, std::optional<Part>& part) {
 void summarise(const Readiness& found, Assessment& out) {
   out.conflicts = found.plan.conflicts.size();
   out.is_ready = found.blockers.empty();
+  for (const Blocker& each : found.blockers) {
+    if (std::ranges::count(out.blockers, each.reason) == 0) out.blockers.push_back(each.reason);
+  }
   if (found.checks.empty()) return;
   const auto failed = std::ranges::find_if_not(found.checks, &CheckResult::passed);
   out.checks = (failed == found.checks.end() ? found.checks.front() : *failed).outcome();
@@ -256,6 +283,7 @@ Result<std::vector<Assessment>> assess(const Graph& graph, const ListOptions& op
         std::optional<Readiness> found;
         BRAID_TRY(set_part(assessor.readiness({.warns = false}), found));
         if (found) summarise(*found, made);
+        if (found) BRAID_TRY(set_part(assessor.needs_caller(made.blockers), made.needs_caller));
       }
       made.request = assessor.take_request();
       Signature& author = made.request.opened;

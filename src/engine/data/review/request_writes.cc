@@ -6,11 +6,14 @@
 
 #include "base/value/fields.h"
 #include "engine/core/label_keys.h"
+#include "engine/core/merges.h"
 #include "engine/core/row_resolver.h"
 #include "engine/data/review/approvers.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/history/branches.h"
+#include "txn/revise/merge_operation.h"
 #include "txn/write/branch_operation.h"
+#include "txn/write/rehearsal.h"
 
 namespace braid::review {
 namespace {
@@ -105,6 +108,26 @@ struct RequestWrite {
     const auto own = permit.options(options);
     BRAID_ASSIGN(const write::Gateway gateway, core.enter(write::Method::review, *own));
     return write::keep_closed_source(gateway, *root.branch(request.source_branch), (*own).actor);
+  }
+
+  /// Ends the manual merge of the target into the source, which resolves the request's conflicts.
+  Status end_pending_update() const {
+    if (root.branch(request.source_branch) == nullptr ||
+        write::is_rehearsed(*permit.options(options)))
+      return Unit{};
+    WriteOptions own;
+    own.branch = request.source;
+    own.actor = (*permit.options(options)).actor;
+    const auto end = [&](const write::Writer& writer, merge::RevisionLock&) -> Result<MergeResult> {
+      BRAID_ASSIGN(const auto now, core.root());
+      BRAID_ASSIGN(const auto source, merge::head_view(core.store(), now, request.source));
+      BRAID_ASSIGN(const auto pending, merge::pending_source(core.store(), source));
+      if (!pending.is_replay && pending.source == request.target)
+        BRAID_TRY(merge::abort_merge(writer, own));
+      return MergeResult();
+    };
+    BRAID_TRY(engine::run_merge(core, request.source, engine::MergeWork(end)));
+    return Unit{};
   }
 };
 
@@ -226,11 +249,14 @@ Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptio
     BRAID_ASSIGN(const bool is_writer,
                  to.permit.allows(need::change(to.request.source, engine::kReviewMethod)));
     if (!is_writer) BRAID_TRY(to.permit.check(to.on_target(Action::kBranchReview)));
-    return to.submit("close", columnar::make_fields({{"request", number}}),
-                     [&](Value::Object& arguments) -> Status {
-                       BRAID_TRY(to.add_base(arguments));
-                       return to.keep_source();
-                     });
+    const auto complete = [&](Value::Object& arguments) -> Status {
+      BRAID_TRY(to.add_base(arguments));
+      return to.keep_source();
+    };
+    auto closed = to.submit("close", columnar::make_fields({{"request", number}}), complete);
+    // The request is closed even if this fails, and "branch abort" then ends the merge.
+    if (closed && !closed->receipt.replayed) static_cast<void>(to.end_pending_update().ok());
+    return closed;
   };
   return engine::then_advance(graph, write_to_request(graph, number, options, work));
 }

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // review::open_undo(): a new branch, an undo on it, and a request. Each step has a key that follows
 // from the caller's, so a retry completes the steps that are missing.
+#include <algorithm>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/util/hash.h"
 #include "base/util/references.h"
@@ -17,6 +22,8 @@
 namespace braid::review {
 namespace {
 
+constexpr const char* kRevertPrefix = "revert-";
+
 /// The revision with `commit` in place of a leading HEAD or name of the target, which may move.
 std::string pinned_revision(const std::string& revision, std::string_view target,
                             const std::optional<CommitId>& commit) {
@@ -25,16 +32,44 @@ std::string pinned_revision(const std::string& revision, std::string_view target
   return commit->to_string() + revision.substr(start.size());
 }
 
+bool fits_a_title(std::string_view text) {
+  constexpr std::size_t kBytesMax = 400;
+  const auto is_control = [](unsigned char each) { return each < ' ' || each == 0x7f; };
+  return text.find_first_not_of(' ') != std::string_view::npos && text.size() <= kBytesMax &&
+         std::ranges::none_of(text, is_control);
+}
+
 /// It does not name the actor, because the name could not be erased from it.
 Proposal undo_proposal(const Undo& what, std::string_view revision, const MergeOptions& options) {
   constexpr std::size_t kRevisionBytesMax = 300;
   if (revision.size() > kRevisionBytesMax) revision = "an earlier commit";
   Proposal proposal{{}, options.branch, fmt::format("Revert {}", revision), options.purpose};
   if (what.kind == Undo::Kind::kVersion) proposal.title = fmt::format("Return to {}", revision);
-  if (what.kind == Undo::Kind::kPurpose) proposal.title = "Revert the commits with one purpose";
+  if (what.kind == Undo::Kind::kPurpose) {
+    proposal.title = fits_a_title(what.purpose) ? fmt::format("Retract \"{}\"", what.purpose)
+                                                : "Revert the commits with one purpose";
+  }
   if (what.kind == Undo::Kind::kActor)
     proposal.title = fmt::format("Revert an actor's commits since {}", revision);
   return proposal;
+}
+
+std::string revert_title(const CommitInfo& undone, const std::string& purpose) {
+  if (fits_a_title(purpose)) return purpose;
+  if (fits_a_title(undone.purpose)) return fmt::format("Revert \"{}\"", undone.purpose);
+  std::set<std::string_view> types;
+  for (const TypeChange& each : undone.changes) types.insert(each.type);
+  types.erase("");
+  const std::string names = fmt::format("{}", fmt::join(types, ", "));
+  return fits_a_title(names) ? "Revert a change of " + names : "Revert a commit";
+}
+
+/// The last line of the description. A second call finds the request by it.
+std::string reverted_line(const CommitInfo& undone, MergeStrategy strategy) {
+  const char* const side = strategy == MergeStrategy::kOurs ? "ours" : "theirs";
+  return fmt::format(
+      "This request reverts the commit {}{}.", undone.id.to_string(),
+      strategy == MergeStrategy::kFail ? "" : fmt::format(" with the strategy {}", side));
 }
 
 /// Someone who has no fence may propose a change, but an owner who is superseded may not.
@@ -58,7 +93,7 @@ class UndoSteps {
         what_(what),
         options_(options),
         stem_(base::hex_of(base::sha256({options.actor, "\n", options.key}))),
-        branch_("revert-" + stem_.substr(0, 10)) {}
+        branch_(kRevertPrefix + stem_.substr(0, 10)) {}
 
   const std::string& branch() const { return branch_; }
 
@@ -69,6 +104,8 @@ class UndoSteps {
       BRAID_ASSIGN(MergeResult plan, graph_.plan_undo(what_, options_));
       BRAID_TRY(merge::foresee_plan(options_, plan));
       if (plan.outcome != MergeResult::Outcome::kMerged) return UndoRequest{std::move(plan)};
+      BRAID_ASSIGN(const std::optional<Request> earlier, earlier_request());
+      if (earlier) return UndoRequest{std::move(plan), earlier->source, earlier->number};
       if (write::is_rehearsed(options_)) return rehearse(std::move(plan));
     }
     BRAID_ASSIGN(const BranchReceipt fork, graph_.create_branch(branch_, step_options("/branch")));
@@ -93,6 +130,27 @@ class UndoSteps {
   }
 
  private:
+  /// Returns nothing unless one commit is undone, and its record is still there.
+  std::optional<CommitInfo> undone_commit(const std::string& revision) const {
+    if (what_.kind != Undo::Kind::kCommit) return std::nullopt;
+    auto found = graph_.history({.revision = revision, .branch = options_.branch, .limit = 1});
+    return found && !found->empty() ? std::optional(std::move(found->front())) : std::nullopt;
+  }
+
+  /// Returns the open request that reverts the same commit on the same branch, if there is one.
+  Result<std::optional<Request>> earlier_request() const {
+    const auto undone = undone_commit(what_.revision);
+    if (!undone) return std::optional<Request>();
+    BRAID_ASSIGN(const std::vector<Request> requests, list(graph_));
+    for (const Request& each : requests) {
+      if (each.target != options_.branch || !each.source.starts_with(kRevertPrefix)) continue;
+      BRAID_ASSIGN(Request whole, get(graph_, each.number));
+      if (whole.description.ends_with(reverted_line(*undone, options_.strategy)))
+        return std::optional(std::move(whole));
+    }
+    return std::optional<Request>();
+  }
+
   BranchOptions step_options(std::string_view step) const {
     return {.from = options_.branch,
             .actor = options_.actor,
@@ -125,6 +183,12 @@ class UndoSteps {
     }
     Proposal proposal = undo_proposal(what_, revision, options_);
     proposal.source = branch_;
+    if (const auto commit = undone_commit(revision)) {
+      proposal.title = revert_title(*commit, options_.purpose);
+      if (proposal.title == proposal.description) proposal.description.clear();
+      if (!proposal.description.empty()) proposal.description += "\n\n";
+      proposal.description += reverted_line(*commit, options_.strategy);
+    }
     WriteOptions own;
     own.key = options_.key;
     own.actor = options_.actor;
@@ -161,6 +225,7 @@ Result<UndoRequest> open_undo(Graph& graph, const Undo& what, const MergeOptions
     UndoSteps steps(graph, what, own);
     BRAID_TRY(permit.check(need::change(steps.branch(), "revert")));
     BRAID_TRY(permit.check(need::read(steps.branch())));
+    const env::Lock no_other_proposal(core.proposal_mutex());
     return steps.run();
   };
   return permit.run(

@@ -31,6 +31,18 @@ constexpr Field kAllParents{.name = "all_parents",
                             .type = FieldType::kFlag,
                             .help = "Also list the commits that merges brought in",
                             .excludes = "domain"};
+constexpr Field kByActor{.name = "by_actor",
+                         .placeholder = "TEXT",
+                         .help = "List only commits whose actor contains this text",
+                         .excludes = "domain"};
+constexpr Field kByPurpose{.name = "by_purpose",
+                           .placeholder = "TEXT",
+                           .help = "List only commits whose purpose contains this text",
+                           .excludes = "domain"};
+constexpr Field kBySource{.name = "by_source",
+                          .placeholder = "TEXT",
+                          .help = "List only loads of a source whose name contains this text",
+                          .excludes = "domain"};
 constexpr Field kNode = kOneNode.with_help("List the changes to one node");
 constexpr Field kEdge = kOneEdge.with_help("List the changes to one edge");
 constexpr Field kCommit =
@@ -52,6 +64,9 @@ base::MarkedText check_log(const Arguments& arguments) {
     return "<node> and <edge> cannot be combined with <domain>, <all_parents> or a drawn "
            "graph"_refs;
   }
+  if ((is_of_row || arguments.has(kDrawGraph)) &&
+      (arguments.has(kByActor) || arguments.has(kByPurpose) || arguments.has(kBySource)))
+    return "a search cannot be combined with <node>, <edge> or a drawn graph"_refs;
   if (arguments.has(kDrawGraph) && arguments.has(kDomain)) {
     return "the commits of a domain have no graph to draw";
   }
@@ -91,7 +106,10 @@ Status run_log(Call& call) {
   const HistoryOptions range{.revision = arguments.text(kStart),
                              .branch = arguments.text(kBranch),
                              .all_parents = arguments.has(kAllParents) || arguments.has(kDrawGraph),
-                             .limit = arguments.number(kLimit).value_or(0)};
+                             .limit = arguments.number(kLimit).value_or(0),
+                             .actor = arguments.text(kByActor),
+                             .purpose = arguments.text(kByPurpose),
+                             .source = arguments.text(kBySource)};
   if (arguments.has(kNode) || arguments.has(kEdge)) {
     BRAID_ASSIGN(const RowHistory row, graph.row_history(named_row(arguments), range));
     return reply_row_history(call, row);
@@ -156,7 +174,7 @@ void declare(Operations& table) {
                    .examples = {"braid log shop.braid --limit 10", "braid log shop.braid --graph",
                                 "braid log shop.braid --node Person ann"},
                    .fields = fields(kGraph, kLimit, kBranch, kStart, kAllParents, kDrawGraph, kNode,
-                                    kEdge, kDomain, kRowFields),
+                                    kEdge, kByActor, kByPurpose, kBySource, kDomain, kRowFields),
                    .access = {{kRead, kDomainRead}},
                    .check = check_log,
                    .run = run_log,

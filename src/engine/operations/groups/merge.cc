@@ -362,6 +362,10 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result,
     if (result.undo) {
       append_fields(object, make_fields({{"complete", true},
                                          {"built_on", built_on_object(result.undo->built_on)}}));
+      Value::List rows;
+      for (const RowDiff& row : result.undo->rows)
+        rows.emplace_back(row_diff_object(row, call.keeps_types()));
+      if (call.arguments().has(kDryRun)) append_field(object, "changed_rows", std::move(rows));
     }
   } else {
     if (result.source_deleted) append_field(object, "source_deleted", true);

@@ -130,6 +130,9 @@ constexpr Field kEndedBefore =
     interval("older_than", "Remove the items that ended at least this long ago").required();
 constexpr Field kAfter{
     .name = "after", .placeholder = "ID", .help = "List only items submitted after this one"};
+constexpr Field kDependantsOf{.name = "dependants_of",
+                              .placeholder = "ID",
+                              .help = "List only the items that would be cancelled with this one"};
 constexpr Field kLimit = limit_field("List at most N items; 0 lists all");
 constexpr Field kDrain = flag_field("drain", "Exit when every matching item has ended");
 constexpr Field kOnBranch =
@@ -327,13 +330,17 @@ Value::Object item_summary(const work::Item& item) {
                                 {"priority", item.priority},
                                 {"attempt", item.attempt},
                                 {"payload", item.payload},
-                                {"reason", text_or_null(item.reason)}});
+                                {"reason", text_or_null(item.reason)},
+                                {"expired", item.is_expired}});
 }
 
 Status run_list(Call& call) {
   const Arguments& arguments = call.arguments();
-  work::ListOptions filter{
-      arguments.text(kQueue), {}, arguments.text(kAfter), arguments.number(kLimit).value_or(0)};
+  work::ListOptions filter{arguments.text(kQueue),
+                           {},
+                           arguments.text(kAfter),
+                           arguments.number(kLimit).value_or(0),
+                           arguments.text(kDependantsOf)};
   if (arguments.has(kState))
     filter.state = enum_named<work::State>(kState.choices, arguments.text(kState));
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
@@ -473,7 +480,8 @@ void declare(Operations& table) {
   table.push_back({.name = "work list",
                    .summary = "List items in order of submission",
                    .examples = {"braid work list shop.braid --state dead_letter"},
-                   .fields = fields(kGraph, kOneQueue, kState, kAfter, kLimit, kTenant, kRowFields),
+                   .fields = fields(kGraph, kOneQueue, kState, kAfter, kDependantsOf, kLimit,
+                                    kTenant, kRowFields),
                    .access = reads_domain(),
                    .run = run_list});
   table.push_back({.name = "work show",

@@ -43,7 +43,9 @@ constexpr Member kUndone[] = {
     {"complete", maybe(kFlag),
      "It is true for every revert, because one that cannot be exact fails."},
     {"built_on", maybe(kObject), "This describes the work that builds on what a revert undoes.",
-     kBuiltOn}};
+     kBuiltOn},
+    {"changed_rows", maybe(kObjects), "A dry run lists the first 100 rows that would change.",
+     kRowDiff}};
 
 constexpr Member kBranchMerged[] = {{"branch", kText, "This branch is the target of the merge."},
                                     with(kMergeResult)};
@@ -131,7 +133,10 @@ constexpr Member kRequestRow[] = {
     {"checks", nullable(kText),
      "Its checks are \"passed\", \"failed\" or \"not run\"; it is null if there are none."},
     {"ready", nullable(kFlag), "If true, nothing blocks its merge."},
-    with(kQueueFacts)};
+    with(kQueueFacts),
+    {"blockers", nullable(kText), "The merge is blocked for these reasons, which spaces separate."},
+    {"needs_you", nullable(kFlag),
+     "If true, it waits for an approval, a merge or a resolution that the caller may give."}};
 
 constexpr Member kReview[] = {{"actor", kText, "This actor gave the verdict."},
                               {"time", kTime, "The verdict was given at this time."},
@@ -174,6 +179,7 @@ constexpr Member kRequestShown[] = {
     {"reviews", kObjects, "These are the verdicts of its reviewers.", kReview},
     {"comments", kObjects, "These are its comments and the texts of its verdicts.", kComment},
     with(kQueueFacts),
+    {"doubts", kTexts, "A refresh has found these reasons to doubt the version that it proposes."},
     {"changes_available", kFlag,
      "If false, its commits can no longer be read, and the following lists are empty."},
     kTypeChanges,

@@ -312,10 +312,14 @@ inline constexpr Member kChangedItems{"changed_work_item_ids", kTexts,
                                       "The write changed the items with these ids."};
 
 inline constexpr Member kWorkItem[] = {
-    kItemId,      {"queue", kText, "The item is in this queue."},
-    kItemState,   {"priority", kInteger, "Items with a lower priority number are claimed first."},
-    kItemAttempt, {"payload", kText, "This text refers to the work."},
-    kItemReason};
+    kItemId,
+    {"queue", kText, "The item is in this queue."},
+    kItemState,
+    {"priority", kInteger, "Items with a lower priority number are claimed first."},
+    kItemAttempt,
+    {"payload", kText, "This text refers to the work."},
+    kItemReason,
+    {"expired", kFlag, "If true, the item is leased or running, but its lease has run out."}};
 
 inline constexpr Member kItemLease[] = {
     {"epoch", kInteger, "The item's latest lease has this epoch, which is its fencing token."},

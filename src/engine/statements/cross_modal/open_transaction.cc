@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <utility>
 
 #include "base/value/fields.h"
@@ -27,6 +28,24 @@
 
 namespace braid::engine {
 namespace {
+
+/// Returns the warnings for the names that a statement reads and no row has before it runs.
+std::vector<Warning> missing_names(const SnapshotCore& snapshot, const CompiledQuery& compiled,
+                                   const StagingArea* area) {
+  if (!snapshot.catalog()->schema().is_schemaless() || compiled.schema_command() != nullptr)
+    return {};
+  std::vector<Warning> found;
+  const auto probe = [&](const table::Image* staged) -> Result<table::BuiltChanges> {
+    BRAID_ASSIGN(
+        found, compiled.missing_names().warnings(compiled.statement(), snapshot.source(), staged));
+    return table::BuiltChanges();
+  };
+  bool is_known = probe(nullptr).ok();
+  if (!found.empty() && area != nullptr)
+    is_known = area->peek([&](const table::Image& staged) { return probe(&staged); }).ok();
+  return is_known && !found.empty() && snapshot.check(Action::kRead) ? found
+                                                                     : std::vector<Warning>();
+}
 
 /// These options must not seem to apply where they do not.
 Status check_staged_load(const LoadOptions& given, const std::string& branch) {
@@ -165,8 +184,14 @@ Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compi
   last_run_ = {};
   const bool had_writes = has_writes();
   const table::VectorGaps gaps = area_->vector_gaps();
+  std::vector<Warning> misspelt;
+  if (compiled && query.language == Language::kCypher && !is_replay_ &&
+      (had_writes || (*compiled)->writes()))
+    misspelt = missing_names(*snapshot_, **compiled, had_writes ? &*area_ : nullptr);
   Result<QueryResult> result = run_statement(query, compiled, parameters);
   if (result) area_->add_vector_warnings(gaps, *result);
+  // Without staged writes, the interfaces find these warnings at the head of the branch.
+  if (result && has_writes()) std::ranges::move(misspelt, std::back_inserter(result->warnings));
   if (result && compiled && !had_writes && !is_replay_ && result->counts == StatementCounts{})
     add_empty_answer_warnings(*snapshot_, **compiled, parameters, *result);
   // An error may tell of any row, and a second run would stage other side effects.
