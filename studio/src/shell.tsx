@@ -3,6 +3,7 @@
 import { useQueryClient } from "@tanstack/react-query";
 import {
   Database,
+  FileInput,
   GitBranch,
   GitPullRequest,
   History,
@@ -21,19 +22,29 @@ import { type ComponentType, useState } from "react";
 import { useAccess, useApi, useBranches, useSchema, useWrite } from "./api/context";
 import type { Schema } from "./api/schema";
 import { HistoryPage } from "./pages/history";
+import { useRevision } from "./api/log";
+import { Past } from "./pages/past";
 import { ProjectionsPage } from "./pages/projections";
 import { QueryPage } from "./pages/query";
 import { ReviewPage } from "./pages/review";
 import { SchemaPage } from "./pages/schema";
 import { SearchPage } from "./pages/search";
+import { SourcesPage } from "./pages/sources";
 import { WorkPage } from "./pages/work";
+import { titleOf } from "./ui/commit_title";
 import { Dialog, IconButton, Select } from "./ui/controls";
 import { linkTo, navigate, useLocation } from "./ui/location";
 import { ErrorBoundary, Failure, Loaded } from "./ui/states";
 import { toggleTheme, useTheme } from "./ui/theme";
 
-function WithSchema({ page: Page }: { page: ComponentType<{ schema: Schema }> }) {
+function Present({ page: Page }: { page: ComponentType<{ schema: Schema }> }) {
   return <Loaded read={useSchema()}>{(schema) => <Page schema={schema} />}</Loaded>;
+}
+
+/** Shows a page that reads rows, as of the chosen commit if there is one. */
+function WithSchema({ page: Page }: { page: ComponentType<{ schema: Schema }> }) {
+  const at = useLocation().get("at");
+  return at ? <Past at={at}>{(schema) => <Page schema={schema} />}</Past> : <Present page={Page} />;
 }
 
 const PAGES = [
@@ -42,17 +53,28 @@ const PAGES = [
   { name: "schema", title: "Schema", icon: Shapes, view: <WithSchema page={SchemaPage} /> },
   { name: "history", title: "History", icon: History, view: <HistoryPage /> },
   { name: "review", title: "Review", icon: GitPullRequest, view: <ReviewPage /> },
+  { name: "sources", title: "Sources", icon: FileInput, view: <SourcesPage /> },
   { name: "work", title: "Work queues", icon: Inbox, view: <WorkPage /> },
   { name: "projections", title: "Projections", icon: Layers, view: <ProjectionsPage /> },
 ] as const;
 
 const WRITING_ACTIONS = ["change", "branch_merge", "branch_review"];
 
+function Start({ at }: { at: string }) {
+  const commit = useRevision(at).data;
+  return (
+    <>
+      the earlier commit <strong>{commit ? titleOf(commit) : at}</strong>
+    </>
+  );
+}
+
 function NewBranch({ onClose }: { onClose: () => void }) {
   const { branch } = useApi();
+  const at = useLocation().get("at");
   const [name, setName] = useState("");
   const create = useWrite((api, input: string, key) =>
-    api.post("branches", { name: input, from: branch }, { key }),
+    api.post("branches", { name: input, from: at ?? branch }, { key }),
   );
   const onSuccess = (_: unknown, created: string) => {
     navigate({ branch: created });
@@ -66,7 +88,9 @@ function NewBranch({ onClose }: { onClose: () => void }) {
       onSubmit={() => create.mutate(name.trim(), { onSuccess })}
       onClose={onClose}
     >
-      <p className="muted">The branch starts from {branch}. No data is copied.</p>
+      <p className="muted">
+        The branch starts from {at ? <Start at={at} /> : branch}. No data is copied.
+      </p>
       <input
         aria-label="Branch name"
         placeholder="Name"

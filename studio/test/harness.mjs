@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
+import http from "node:http";
 import os from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
@@ -12,7 +13,7 @@ import { chromium } from "playwright-core";
 
 export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const BRAID = path.resolve(process.env.BRAID_BINARY ?? `${ROOT}/build/release/bin/braid`);
-const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS = Number(process.env.BRAID_BROWSER_TIMEOUT_MS ?? 120_000);
 
 function chromiumPath() {
   const candidates = process.env.PATH.split(":").map((folder) => path.join(folder, "chromium"));
@@ -41,9 +42,18 @@ export class Harness {
     return name;
   }
 
+  /** Starts an HTTP server on loopback, and returns it with its URL. */
+  async listen(handler) {
+    const server = http.createServer(handler).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    this.#cleanups.push(() => server.close().closeAllConnections());
+    return { server, url: `http://127.0.0.1:${server.address().port}` };
+  }
+
   /** Runs `braid serve` or `braid studio`, and returns its URL. */
-  async start(command) {
-    const server = spawn(BRAID, [...command.split(" "), "--json"], { cwd: this.folder });
+  async start(command, settings = {}) {
+    const env = { ...process.env, ...settings };
+    const server = spawn(BRAID, [...command.split(" "), "--json"], { cwd: this.folder, env });
     const closed = once(server, "close");
     this.#cleanups.push(() => {
       server.kill();
@@ -119,7 +129,7 @@ export async function settledGraph(page) {
 
 /**
  * The steps that tests share. If BRAID_SCREENSHOTS names a directory, each checkpoint saves a
- * picture there in both themes.
+ * picture there in both themes, and one of a narrow window.
  */
 export function actions(harness, page) {
   const click = (name) => page().getByRole("button", { name, exact: true }).click();
@@ -136,6 +146,10 @@ export function actions(harness, page) {
       assert.equal(await page().locator("#injected").count(), 0);
       assert.deepEqual(harness.problems, []);
       if (!process.env.BRAID_SCREENSHOTS) return;
+      const size = page().viewportSize();
+      await page().setViewportSize({ ...size, width: 800 });
+      await page().screenshot({ path: `${process.env.BRAID_SCREENSHOTS}/${name}-800.png` });
+      await page().setViewportSize(size);
       for (const colorScheme of ["dark", "light"]) {
         await page().emulateMedia({ colorScheme });
         await page().locator(`[data-theme=${colorScheme}]`).waitFor();
@@ -145,4 +159,23 @@ export function actions(harness, page) {
       }
     },
   };
+}
+
+/** Runs each step as a test of its own, and tells what the page shows if one fails. */
+export async function runSteps(context, harness, page, steps) {
+  try {
+    for (const [name, step] of Object.entries(steps)) {
+      await context.test(name, async (own) => {
+        try {
+          await step();
+          assert.deepEqual(harness.problems, []);
+        } catch (error) {
+          own.diagnostic(`The page shows: ${await page()?.innerText("body")}`);
+          throw error;
+        }
+      });
+    }
+  } finally {
+    await harness.close();
+  }
 }

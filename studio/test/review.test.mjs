@@ -289,7 +289,7 @@ async function reviewWithFewerRights() {
   assert.equal(stored(2).state, "closed");
   await page.getByRole("link", { name: "Review", exact: true }).click();
   await see("No open requests");
-  await click("All");
+  await field("Filters").getByRole("link", { name: "All", exact: true }).click();
   await see(`Sale ${MARKUP}`);
   await checkpoint("review-list");
 }
@@ -367,7 +367,6 @@ async function joinAndDiscard() {
   await field("Only state").check();
   await checkpoint("review-discard");
   await submit("Discard");
-  await click("Show the latest changes");
   await click("Merge into main");
   await submit("Confirm merge");
   assert.equal(

@@ -2,6 +2,7 @@
 // Pages of changed rows, and the groups in which a review lists them.
 import type { GraphApi } from "./client";
 import { member, type Row, type Value } from "./json";
+import type { Schema } from "./schema";
 import type { Total } from "./transaction";
 import { type Reader, typedValues } from "./typed";
 
@@ -144,4 +145,25 @@ export async function loadGroup(
   })) as Page;
   await addTypes(page, api.at(range.base ?? ""), api.at(range.commit ?? ""));
   return { changes: changesOf(page), token: page.next_page_token };
+}
+
+/** Adds the nodes of the edges, for captions. Reading them in a transaction would add conflicts. */
+export async function withNodes(api: GraphApi, schema: Schema, page: Page): Promise<Page> {
+  const ids = page.changes.flatMap(({ type, before, after }) => {
+    const ends = (after ?? before)?.endpoints;
+    if (!ends) return [];
+    if (!schema.isTyped) return [ends.from, ends.to];
+    const [from, to] = schema.edges.find(({ name }) => name === type.name)?.pairs[0] ?? [];
+    ends.from_type ??= from;
+    ends.to_type ??= to;
+    return [`${ends.from_type}:${ends.from}`, `${ends.to_type}:${ends.to}`];
+  });
+  if (ids.length === 0) return page;
+  const { rows } = await api.cypher<NamedNode>(
+    `MATCH (n) WHERE elementId(n) IN $ids
+     RETURN coalesce(labels(n)[0], '') AS type, id(n) AS id, properties(n) AS properties`,
+    { ids },
+  );
+  const changed = page.changes.filter(({ kind }) => kind === "node").map(nodeOf);
+  return { ...page, nodes: [...changed, ...rows] };
 }

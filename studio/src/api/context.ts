@@ -63,6 +63,27 @@ export function useBranches() {
   );
 }
 
+export function newBranchName(): string {
+  return `change-${Date.now().toString(36)}`;
+}
+
+/** Decides only which controls are enabled. The server authorises each write. */
+export function useWriteRights() {
+  const { data } = useRead(
+    ["access to a new branch"],
+    (api) =>
+      api.get("access", { branch: api.branch, target_branch: newBranchName() }) as Promise<{
+        actions: string[];
+        has_row_rules?: boolean;
+      }>,
+  );
+  const [mayChange, mayBranch] = ["change", "branch_create"].map(
+    (one) => !!data?.actions.includes(one),
+  );
+  const mayWrite = mayChange || mayBranch;
+  return { mayChange, mayBranch, mayWrite, mayRevert: mayWrite && !data?.has_row_rules };
+}
+
 export function useAccess() {
   return useRead(
     ["access"],

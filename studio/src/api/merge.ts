@@ -14,11 +14,15 @@ export interface Conflict extends Subject {
   base: Value;
   ours: Value;
   theirs: Value;
-  resolution: null | "ours" | "theirs" | { value: Value };
+  resolution: null | "ours" | "theirs" | "both" | { value: Value };
   subject?: string;
   ours_deletes?: string;
   theirs_deletes?: string;
   can_join?: boolean;
+  can_keep_both?: boolean;
+  ours_takes_back?: string[];
+  theirs_takes_back?: string[];
+  suggested_rule?: string;
   /** The values are plain JSON. Those of a plan are typed. */
   isPlain?: boolean;
 }
@@ -53,7 +57,7 @@ export interface Plan extends Findings {
   conflicts: Conflict[];
   schema: SchemaChange[];
 }
-export type Choice = { ours: true } | { theirs: true } | { value: unknown };
+export type Choice = { ours: true } | { theirs: true } | { both: true } | { value: unknown };
 
 /** The server reports a plan with conflicts as an error. */
 function planIn(error: unknown) {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Merge requests and branch comparisons.
-import type { Commit } from "../pages/history";
+import type { Commit } from "./log";
 import type { Range, SchemaChange, Subject } from "./changes";
 import type { GraphApi, Table } from "./client";
 import type { Branches, Conflict, Findings } from "./merge";
 import type { Total } from "./transaction";
 
-export const STATES = ["open", "merged", "closed", "all"] as const;
 export type Verdict = "approve" | "reject" | "withdraw";
 
 /** What one commit has changed since its merge base. */
@@ -44,11 +43,18 @@ interface RequestHead {
   approvals_required: number;
   rejections: number;
   opened: string;
+  queue: "waiting" | "referred" | "sent_back" | null;
+  queue_reason: string | null;
+  allowed_by: string | null;
 }
 export interface ListedRequest extends RequestHead {
   size?: number | null;
   conflicts?: number | null;
   checks?: "passed" | "failed" | "not run" | null;
+  ready?: boolean | null;
+  /** The reasons, with spaces between them. */
+  blockers?: string | null;
+  needs_you?: boolean | null;
 }
 export interface MergeRequest extends RequestHead, Proposal {
   description: string;
@@ -58,6 +64,7 @@ export interface MergeRequest extends RequestHead, Proposal {
   checks: string[];
   reviews: { actor: string; time: string; verdict: Verdict; commit: string; counts: boolean }[];
   comments: Comment[];
+  doubts: string[];
   changes_available: boolean;
 }
 export interface CheckResult extends Table {
@@ -78,6 +85,7 @@ export interface Readiness extends Range, Findings {
 export interface Protection {
   branch: string;
   checks: { name: string; query: string }[];
+  independent: boolean;
 }
 interface Access {
   actor_id: string;
@@ -90,7 +98,11 @@ export function isSameRange(a: Range, b: Range): boolean {
   return a.commit === b.commit && a.base === b.base;
 }
 
-export async function listRequests(api: GraphApi, state: (typeof STATES)[number], limit: number) {
+export async function listRequests(
+  api: GraphApi,
+  state: RequestHead["state"] | "all",
+  limit: number,
+) {
   return ((await api.post("commands/request/list", { state, limit })) as Table<ListedRequest>).rows;
 }
 

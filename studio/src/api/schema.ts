@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The types of a graph: declared by its schema, or sampled if it is schemaless.
+// The types of a graph: declared by its schema, or those of its rows if it is schemaless.
 import { type GraphApi, identifier } from "./client";
 
 export interface Property {
@@ -23,9 +23,6 @@ export interface Schema {
 interface Snapshot {
   datasets: { entity_kind: string; type_name: string; entity_count: number }[];
 }
-
-export const SAMPLED_ROWS = 200;
-export const SAMPLED_TYPES = 50;
 
 /** Reads the text as the server prints it, with one declaration or property on each line. */
 function declarations(source: string) {
@@ -110,35 +107,29 @@ export async function countArrows(api: GraphApi, schema: Schema): Promise<Arrow[
   return rows;
 }
 
-/** Adds the properties and endpoints that a sample of a schemaless graph has. */
-export async function withSamples(api: GraphApi, schema: Schema): Promise<Schema> {
+/** Adds the properties that the rows of a schemaless graph have. */
+export async function withProperties(api: GraphApi, schema: Schema): Promise<Schema> {
   if (schema.isTyped) return schema;
-  const sample = async (type: GraphType, query: string): Promise<GraphType> => {
-    const { rows } = await api.cypher<{ names: string[]; sources?: string[]; targets?: string[] }>(
-      `${query}, keys(x) AS names LIMIT ${SAMPLED_ROWS}`,
-    );
-    const names = [...new Set(rows.flatMap((row) => row.names))];
-    const pairs = rows.flatMap(({ sources = [], targets = [] }) =>
-      sources.flatMap((from) => targets.map((to): [string, string] => [from, to])),
-    );
-    return {
-      ...type,
-      properties: names.map((name) => ({ name, type: "" })),
-      pairs: [...new Map(pairs.map((pair) => [JSON.stringify(pair), pair])).values()],
-    };
+  const complete = async (types: GraphType[], query: string) => {
+    const { rows } = await api.cypher<{ owners: string[]; name: string | null }>(query);
+    return types.map((type) => {
+      const own = rows.filter(({ owners }) => owners.includes(type.name));
+      const names = new Set(own.flatMap(({ name }) => name ?? []));
+      return { ...type, properties: [...names].map((name) => ({ name, type: "" })) };
+    });
   };
-  const sampleAll = (types: GraphType[], query: (name: string) => string) =>
-    Promise.all(
-      types.map((type, index) =>
-        index < SAMPLED_TYPES ? sample(type, query(identifier(type.name))) : type,
-      ),
-    );
   return {
     ...schema,
-    nodes: await sampleAll(schema.nodes, (name) => `MATCH (x:${name}) RETURN [] AS sources`),
-    edges: await sampleAll(
+    nodes: await complete(
+      schema.nodes,
+      `CALL db.schema.nodeTypeProperties() YIELD nodeLabels, propertyName
+       RETURN nodeLabels AS owners, propertyName AS name`,
+    ),
+    // The procedure writes a type as :`NAME`.
+    edges: await complete(
       schema.edges,
-      (name) => `MATCH (a)-[x:${name}]->(b) RETURN labels(a) AS sources, labels(b) AS targets`,
+      `CALL db.schema.relTypeProperties() YIELD relType, propertyName
+       RETURN [substring(relType, 2, size(relType) - 3)] AS owners, propertyName AS name`,
     ),
   };
 }

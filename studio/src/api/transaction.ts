@@ -26,14 +26,21 @@ export class Transaction {
   private constructor(
     private readonly api: GraphApi,
     readonly id: string,
+    /** Its idempotency key has committed already. */
+    readonly isReplay: boolean,
   ) {}
 
   /** The caller must call close(). */
-  static async begin(api: GraphApi) {
-    const { id } = (await api.post("transactions", { branch: api.branch, all: true })) as {
-      id: string;
-    };
-    return new Transaction(api, id);
+  static async begin(api: GraphApi, key?: string) {
+    const begun = await api.post("transactions", { branch: api.branch, all: true }, { key });
+    const { id, is_replay } = begun as { id: string; is_replay: boolean };
+    return new Transaction(api, id, is_replay);
+  }
+
+  static async hasCommitted(api: GraphApi, key: string) {
+    const transaction = await Transaction.begin(api, key);
+    transaction.close();
+    return transaction.isReplay;
   }
 
   async run<T = Row>(statement: Body<"transactions/{id}/run">) {
@@ -44,7 +51,7 @@ export class Transaction {
     return this.run<T>({ lang: "cypher", query, params });
   }
 
-  typed(query: string, params: Row) {
+  typed(query: string, params: Record<string, unknown>) {
     return this.run<{ values: Value[] }>({ lang: "cypher", query, params, typed_values: true });
   }
 

@@ -28,7 +28,7 @@ export function unwrap(value: Value): [marker: string | undefined, content: Valu
   return only && !other && MARKER.test(only[0]) ? [only[0].slice(1), only[1]] : [undefined, value];
 }
 
-function plain(typed: Value): Value {
+export function plain(typed: Value): Value {
   const [marker, value] = unwrap(typed);
   if (Array.isArray(value)) return value.map(plain);
   if (isRow(value))

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A result as a file.
 import type { Table } from "../api/client";
-import { member, stringify, textOf, type Value } from "../api/json";
+import { stringify, textOf, type Value } from "../api/json";
 
 /** Text that a spreadsheet would evaluate gets an apostrophe, as in the format csv-excel. */
 function csvCell(value: Value): string {
@@ -12,8 +12,7 @@ function csvCell(value: Value): string {
     .replaceAll('"', '""')}"`;
 }
 
-export function csvFile({ columns, rows }: Table): Blob {
-  const records = [columns, ...rows.map((row) => columns.map((column) => member(row, column)))];
+export function csvFile(records: Value[][]): Blob {
   const lines = records.map((cells) => `${cells.map(csvCell).join(",")}\r\n`);
   return new Blob(["\uFEFF", ...lines], { type: "text/csv" });
 }

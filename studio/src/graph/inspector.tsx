@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Pencil, X } from "lucide-react";
 import { type ReactNode, useEffect, useRef, useState } from "react";
-import { useApi, useRead } from "../api/context";
+import { useApi, useRead, useWriteRights } from "../api/context";
 import type { Row } from "../api/json";
 import type { Schema } from "../api/schema";
 import { IconButton, Segments } from "../ui/controls";
@@ -12,16 +12,17 @@ import {
   elementOf,
   type GraphElement,
   type GraphNode,
-  matchNode,
+  matchElement,
   type ResultGraph,
 } from "./model";
 import { NodeEditor } from "./node_editor";
-import { NodeBlame, NodeHistory } from "./node_history";
+import { Blame, Finders, RowHistory } from "./node_history";
 
 interface Props {
   element: GraphElement;
   schema: Schema;
   model: ResultGraph;
+  isFixed?: boolean;
   onClose: () => void;
   children: ReactNode;
 }
@@ -55,19 +56,41 @@ function Properties({ properties }: { properties: Row }) {
   );
 }
 
+/** `children` are the properties. */
+function Details({ children, ...row }: Pick<Props, "element" | "schema" | "children">) {
+  const [tab, setTab] = useState("Properties");
+  return (
+    <>
+      <Finders {...row} />
+      <Segments
+        label="Details"
+        options={["Properties", "Blame", "History"]}
+        value={tab}
+        onChange={setTab}
+      />
+      {tab === "Properties" && children}
+      {tab === "Blame" && <Blame {...row} />}
+      {tab === "History" && <RowHistory {...row} />}
+    </>
+  );
+}
+
 /** Reads the node again, because the result may be older than the last edit. */
 function NodeDetails({
   element,
   schema,
   model,
+  isFixed,
   onClose,
   children,
 }: Props & { element: GraphNode }) {
   const [isEditing, setEditing] = useState(false);
-  const [tab, setTab] = useState("Properties");
+  const { mayWrite } = useWriteRights();
   const isPast = useApi().state.snapshot !== undefined;
   const read = useRead(["node", element.key], async (api) => {
-    const { rows } = await api.cypher(`${matchNode(schema, element)} RETURN n`, { id: element.id });
+    const { rows } = await api.cypher(`${matchElement(schema, element)} RETURN n`, {
+      id: element.id,
+    });
     const found = elementOf(schema, rows[0]?.n);
     if (found?.kind !== "node") throw new Error("this node no longer exists on the branch");
     return found;
@@ -79,20 +102,15 @@ function NodeDetails({
   return (
     <>
       <Heading type={node.labels.join(", ") || "Node"} title={captionOf(node)} onClose={onClose} />
-      <Segments
-        label="Details"
-        options={["Properties", "Blame", "History"]}
-        value={tab}
-        onChange={setTab}
-      />
-      {tab === "Properties" && (
+      <Details element={node} schema={schema}>
         <Loaded read={read}>{({ properties }) => <Properties properties={properties} />}</Loaded>
-      )}
-      {tab === "Blame" && <NodeBlame node={node} schema={schema} />}
-      {tab === "History" && <NodeHistory node={node} schema={schema} />}
+      </Details>
       <footer className="bar">
         {children}
-        <button disabled={isPast || !read.isSuccess} onClick={() => setEditing(true)}>
+        <button
+          disabled={isPast || isFixed || !mayWrite || !read.isSuccess}
+          onClick={() => setEditing(true)}
+        >
           <Pencil />
           Edit
         </button>
@@ -117,7 +135,9 @@ export function Inspector(props: Props) {
             title={props.model.endsOf(element).join(" → ")}
             onClose={onClose}
           />
-          <Properties properties={element.properties} />
+          <Details element={element} schema={props.schema}>
+            <Properties properties={element.properties} />
+          </Details>
         </>
       )}
     </aside>

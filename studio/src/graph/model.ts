@@ -90,9 +90,11 @@ export function labelColor(schema: Schema, label: string | undefined): string {
   return paletteColor(schema.nodes.findIndex((type) => type.name === label));
 }
 
-/** A Cypher clause that binds `n` to the node, given the parameter `id`. */
-export function matchNode(schema: Schema, node: GraphNode): string {
-  const label = schema.isTyped ? `:${identifier(node.labels[0] ?? "")}` : "";
+/** A Cypher clause that binds `n` to the node or edge, given the parameter `id`. */
+export function matchElement(schema: Schema, element: GraphElement): string {
+  if (element.kind === "edge")
+    return `MATCH ()-[n:${identifier(element.type)}]->() WHERE id(n) = $id`;
+  const label = schema.isTyped ? `:${identifier(element.labels[0] ?? "")}` : "";
   return `MATCH (n${label}) WHERE id(n) = $id`;
 }
 
@@ -128,7 +130,7 @@ export class ResultGraph {
     if (!hasMore) return;
     const wasDrawn = this.has(node);
     const { rows } = await api.cypher(
-      `${matchNode(this.schema, node)} MATCH (n)-[r]-(m)
+      `${matchElement(this.schema, node)} MATCH (n)-[r]-(m)
        RETURN n, r, m ORDER BY elementId(r) SKIP $skip LIMIT ${EXPANDED_EDGES + 1}`,
       { id: node.id, skip: count },
     );
@@ -169,6 +171,13 @@ export class ResultGraph {
     });
     for (const other of [key, ...graph.neighbors(key)]) this.expansions.delete(other);
     graph.dropNode(key);
+  }
+
+  /** Takes the present values of the nodes that are drawn. */
+  update(rows: Row[]) {
+    for (const element of elementsIn(this.schema, rows)) {
+      if (element.kind === "node" && this.has(element)) this.put(element);
+    }
   }
 
   /** Reverses the last expansion or dismissal. */

@@ -136,7 +136,12 @@ export function NodeEditor({ node, schema, onClose }: Props) {
       title={commit.title}
       action={commit.action}
       disabled={save.isPending || changed.length === 0}
-      onSubmit={() => commit.submit((message) => saveNode(api, schema, node, form, message))}
+      onSubmit={() =>
+        commit.submit(
+          (message, key) => saveNode(api, schema, node, form, { message, key }),
+          changed,
+        )
+      }
       onClose={onClose}
     >
       <Loaded read={stored}>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who set each property of a node, and the commits that changed it.
+// Who set each property of a node or edge, and the commits that changed it.
 import { useState } from "react";
 import { useRead } from "../api/context";
 import type { Value } from "../api/json";
@@ -10,7 +10,7 @@ import { Difference } from "../ui/difference";
 import { timeOf } from "../ui/format";
 import { linkTo } from "../ui/location";
 import { Loaded } from "../ui/states";
-import { type GraphNode, matchNode } from "./model";
+import { type GraphElement, matchElement } from "./model";
 
 const PAGE_CHANGES = 200;
 const CAUSE = "commit, actor, time, purpose, complete";
@@ -29,7 +29,7 @@ interface Change extends Cause {
   after: Value;
 }
 interface Props {
-  node: GraphNode;
+  element: GraphElement;
   schema: Schema;
 }
 
@@ -46,14 +46,43 @@ function Byline({ commit, actor, time, purpose, merged_by, complete }: Cause) {
   );
 }
 
-export function NodeBlame({ node, schema }: Props) {
-  const columns = `property, value, merged_by, ${CAUSE}`;
-  const read = useRead(["blame", node.key], (api) =>
-    api.cypher<Cause & { property: string; value: Value }>(
-      `${matchNode(schema, node)} CALL history.blame(n) YIELD ${columns} RETURN ${columns}`,
-      { id: node.id },
+const keyOf = (element: GraphElement) =>
+  element.kind === "node" ? element.key : [element.type, element.id];
+
+interface Blamed extends Cause {
+  property: string;
+  value: Value;
+  finders: { actor: string | null }[];
+}
+
+function useBlame({ element, schema }: Props) {
+  const columns = `property, value, merged_by, finders, ${CAUSE}`;
+  return useRead(["blame", keyOf(element)], (api) =>
+    api.cypher<Blamed>(
+      `${matchElement(schema, element)} CALL history.blame(n) YIELD ${columns} RETURN ${columns}`,
+      { id: element.id },
     ),
   );
+}
+
+function FoundBy({ rows, least }: { rows: Blamed[]; least: number }) {
+  const actors = new Set(
+    rows.flatMap(({ finders }) => finders.flatMap(({ actor }) => actor ?? [])),
+  );
+  return (
+    actors.size >= least && (
+      <p className="muted small finders">Found by {[...actors].sort().join(", ")}</p>
+    )
+  );
+}
+
+/** Names every actor who has written one of the row's values, or found it in place. */
+export function Finders(props: Props) {
+  return <FoundBy rows={useBlame(props).data?.rows ?? []} least={1} />;
+}
+
+export function Blame(props: Props) {
+  const read = useBlame(props);
   return (
     <Loaded read={read}>
       {({ rows }) => (
@@ -64,6 +93,7 @@ export function NodeBlame({ node, schema }: Props) {
               <dd>
                 <ValueText value={row.value} />
                 <Byline {...row} />
+                <FoundBy rows={[row]} least={2} />
               </dd>
             </div>
           ))}
@@ -73,17 +103,17 @@ export function NodeBlame({ node, schema }: Props) {
   );
 }
 
-export function NodeHistory({ node, schema }: Props) {
+export function RowHistory({ element, schema }: Props) {
   const [limit, setLimit] = useState(PAGE_CHANGES);
   const columns = `property, before, after, ${CAUSE}`;
   const read = useRead(
-    ["changes", node.key, limit],
+    ["changes", keyOf(element), limit],
     async (api) => {
       const { rows } = await api.typed(
-        `${matchNode(schema, node)} CALL history.changes(n) YIELD ${columns}
+        `${matchElement(schema, element)} CALL history.changes(n) YIELD ${columns}
          RETURN {property: property, before: before, after: after, commit: commit, actor: actor,
            time: toString(time), purpose: purpose, complete: complete} LIMIT ${limit}`,
-        { id: node.id },
+        { id: element.id },
       );
       return rows.map(({ values }) => (values[0] as unknown as { $object: Change }).$object);
     },

@@ -10,6 +10,7 @@ import { store, useStored } from "../ui/stored";
 import { captionProperty, chooseCaption } from "./captions";
 import { csvFile, download, jsonFile } from "./downloads";
 import { labelColor, type ResultGraph } from "./model";
+import { recordsOf } from "./result_table";
 
 const CONNECTS_KEY = "braid-connects";
 
@@ -89,7 +90,15 @@ export function DisplayMenu(props: DisplayProps) {
 
 type MakeFile = () => Blob | Promise<Blob | null> | undefined;
 
-export function DownloadMenu({ table, image }: { table: Table; image?: MakeFile }) {
+export function DownloadMenu({
+  table,
+  schema,
+  image,
+}: {
+  table: Table;
+  schema: Schema;
+  image?: MakeFile;
+}) {
   const { graph } = useApi();
   const name = table.hasMore ? `${graph}-first-${table.rows.length}` : graph;
   const rows = `${table.hasMore ? "The first " : ""}${counted(table.rows.length, "row")}`;
@@ -108,7 +117,7 @@ export function DownloadMenu({ table, image }: { table: Table; image?: MakeFile 
   );
   return (
     <Menu icon={Download} label="Download">
-      {item("CSV", `${rows}, for spreadsheets`, () => csvFile(table))}
+      {item("CSV", `${rows}, for spreadsheets`, () => csvFile(recordsOf(table, schema)))}
       {item("JSON", rows, () => jsonFile(table))}
       {image && item("PNG", "The current view of the graph", image)}
     </Menu>

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // A result as a table. Nodes and edges appear by name, with their properties.
-import { ArrowRight } from "lucide-react";
+import { ArrowRight, SearchX } from "lucide-react";
 import { useMemo } from "react";
 import type { Table } from "../api/client";
-import { isRow, member, type Row, type Value } from "../api/json";
+import { isRow, member, type Row, stringify, type Value } from "../api/json";
 import type { Schema } from "../api/schema";
 import { Dot } from "../ui/controls";
 import { DataTable, ValueText } from "../ui/data_table";
+import { Empty } from "../ui/states";
 import { captionOf, elementOf, type GraphElement, labelColor } from "./model";
 
 const PROPERTY_COLUMNS_MAX = 60;
@@ -63,6 +64,37 @@ function sequenceOf(schema: Schema, value: Value): GraphElement[] | undefined {
   return elements.every((one) => one !== undefined) ? elements : undefined;
 }
 
+const headingOf = ({ source, property }: Column) =>
+  property === undefined ? source : `${source}.${property}`;
+
+function valueIn(schema: Schema, row: Row, { source, property }: Column): Value {
+  const value = member(row, source);
+  return property === undefined ? value : member(elementOf(schema, value)?.properties, property);
+}
+
+const nameOfElement = (element: GraphElement) =>
+  element.kind === "node" ? captionOf(element) : element.type;
+
+/** Returns the headings and then the rows of the table, with whole values instead of previews. */
+export function recordsOf(table: Table, schema: Schema): Value[][] {
+  const columns = columnsOf(table, schema);
+  const shown = (row: Row, column: Column): Value => {
+    const value = valueIn(schema, row, column);
+    if (column.property !== undefined) return value;
+    const element = elementOf(schema, value);
+    if (!element) return sequenceOf(schema, value)?.map(nameOfElement).join(", ") ?? value;
+    if (column.isSpread) return nameOfElement(element);
+    const labels = element.kind === "node" ? element.labels : [];
+    return [nameOfElement(element), ...labels, stringify(Object.fromEntries(filled(element)))].join(
+      " ",
+    );
+  };
+  return [
+    columns.map(headingOf),
+    ...table.rows.map((row) => columns.map((one) => shown(row, one))),
+  ];
+}
+
 function ElementButton({
   schema,
   element,
@@ -73,7 +105,7 @@ function ElementButton({
     <button className="chip" title={typeOf(element)} onClick={() => onSelect(element)}>
       {element.kind === "node" && <Dot color={labelColor(schema, element.labels[0])} />}
       {element.kind === "edge" && hasArrow && <ArrowRight />}
-      {element.kind === "node" ? captionOf(element) : element.type}
+      {nameOfElement(element)}
     </button>
   );
 }
@@ -94,15 +126,8 @@ export function ResultTable({ table, ...props }: Props) {
   const { schema } = props;
   const columns = useMemo(() => columnsOf(table, schema), [table, schema]);
   const columnAt = (index: string) => columns[Number(index)] ?? { source: "", isSpread: false };
-  const cellValue = (index: string, row: Row) => {
-    const { source, property } = columnAt(index);
-    const value = member(row, source);
-    return property === undefined ? value : member(elementOf(schema, value)?.properties, property);
-  };
-  const nameOf = (index: string) => {
-    const { source, property } = columnAt(index);
-    return property === undefined ? source : `${source}.${property}`;
-  };
+  const cellValue = (index: string, row: Row) => valueIn(schema, row, columnAt(index));
+  const nameOf = (index: string) => headingOf(columnAt(index));
   const cell = (index: string, row: Row) => {
     const { property, isSpread } = columnAt(index);
     const value = cellValue(index, row);
@@ -135,6 +160,8 @@ export function ResultTable({ table, ...props }: Props) {
       )
     );
   };
+  if (table.rows.length === 0)
+    return <Empty icon={SearchX} title="The query no longer returns any row" />;
   // The columns are numbered, because a result may itself have a column such as n.name.
   const numbered = { columns: Object.keys(columns), rows: table.rows };
   return <DataTable table={numbered} {...{ nameOf, cellValue, cell }} />;

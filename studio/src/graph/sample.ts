@@ -81,10 +81,33 @@ async function connectedIds(api: GraphApi, seeds: Link[]): Promise<string[]> {
   return [...chosen];
 }
 
-/** Returns only the nodes. The graph view adds the edges between them. */
-export async function loadSample(api: GraphApi, schema: Schema): Promise<Table> {
+/** Returns a few nodes of each label that `ids` lack, and further nodes if those are too few. */
+async function unconnectedIds(api: GraphApi, schema: Schema, ids: string[]): Promise<string[]> {
+  const { rows } = await api.cypher<{ label: string }>(
+    "MATCH (n) WHERE elementId(n) IN $ids UNWIND labels(n) AS label RETURN DISTINCT label",
+    { ids },
+  );
+  const missing = schema.nodes.filter(
+    ({ name, count }) => count > 0 && !rows.some(({ label }) => label === name),
+  );
+  const queries = missing
+    .slice(0, SEEDED_TYPES)
+    .map(
+      ({ name }) => `MATCH (n:${identifier(name)}) RETURN elementId(n) AS id LIMIT ${NEIGHBOURS}`,
+    );
+  queries.push(`MATCH (n) RETURN elementId(n) AS id LIMIT ${ids.length < NODES ? NODES : 0}`);
+  return (await api.cypher<{ id: string }>(queries.join(" UNION ALL "))).rows
+    .map(({ id }) => id)
+    .filter((id, index, all) => !ids.includes(id) && all.indexOf(id) === index)
+    .slice(0, Math.max(NODES - ids.length, NEIGHBOURS * missing.length));
+}
+
+/** Returns the element ids of the sample's nodes. The graph view adds the edges between them. */
+export async function sampleIds(api: GraphApi, schema: Schema): Promise<string[]> {
   const ids = await connectedIds(api, await seedsOf(api, schema));
-  return ids.length > 0
-    ? api.cypher("MATCH (node) WHERE elementId(node) IN $ids RETURN node", { ids })
-    : api.cypher(`MATCH (node) RETURN node LIMIT ${NODES}`);
+  return [...ids, ...(await unconnectedIds(api, schema, ids))];
+}
+
+export function nodesById(api: GraphApi, ids: string[]): Promise<Table> {
+  return api.cypher("MATCH (node) WHERE elementId(node) IN $ids RETURN node", { ids });
 }

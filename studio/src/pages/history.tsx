@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import { Clock, GitBranch, History, Undo2 } from "lucide-react";
+import { Clock, GitBranch, History, Search, Undo2 } from "lucide-react";
 import { useState } from "react";
 import { loadCommit, type Page } from "../api/changes";
-import { errorBody, type GraphApi, type Table } from "../api/client";
-import { useRead } from "../api/context";
-import type { Total } from "../api/transaction";
+import { type Body, errorBody, type GraphApi, type Table } from "../api/client";
+import { useRead, useWriteRights } from "../api/context";
+import { type Commit, readLog, useRevision } from "../api/log";
 import { Changes } from "../ui/changes";
 import { subtitleOf, titleOf } from "../ui/commit_title";
-import { PageHeading, Segments } from "../ui/controls";
-import { counted, timeOf } from "../ui/format";
+import { Form, PageHeading, Segments, Select } from "../ui/controls";
+import { counted, sentence, timeOf } from "../ui/format";
 import { navigate, useLocation } from "../ui/location";
 import { Empty, Loaded } from "../ui/states";
 import { paletteColor } from "../ui/theme";
@@ -22,40 +22,48 @@ const AUTOMATIC_DIFF_ROWS = 100_000;
 /** The title of each commit without changed rows takes one more request. */
 const DESCRIBED_COMMITS = 20;
 const ROW_HEIGHT = 56;
+/** Many lanes move closer together, so that they leave room for the titles. */
+const LANES_WIDTH = 80;
+/** The placeholder of each kind of search. */
+const SEARCHES = {
+  purpose: "A part of the purpose",
+  actor: "A part of the actor's name",
+  source: "A part of the source's name",
+  node: "A label and a key or id: Person ann",
+  edge: "An edge type and an id",
+} as const;
+type Kind = keyof typeof SEARCHES;
+const KINDS = Object.keys(SEARCHES) as Kind[];
 
-export interface Commit {
-  commit: string;
-  parents: string[];
-  position: number;
-  branch: string;
-  surface: string;
-  actor: string;
-  purpose: string | null;
-  committed: string;
-  changes: Total[] | null;
+function filterOf(kind: Kind, text: string): Body<"commands/log"> {
+  if (!text) return { all_parents: true };
+  if (kind !== "node" && kind !== "edge") return { all_parents: true, [`by_${kind}`]: text };
+  const [, type, id] = /^(\S+)\s+(.+)$/.exec(text) ?? [];
+  return { [kind]: type && id ? [type, id] : ["*", text] };
 }
+
 interface Head {
   branch: string;
   commit: string | null;
   committed: string | null;
 }
 
-async function loadHistory(api: GraphApi, hasAllBranches: boolean, limit: number) {
+async function loadHistory(
+  api: GraphApi,
+  hasAllBranches: boolean,
+  limit: number,
+  filter: Body<"commands/log">,
+) {
   const { rows: heads } = (await api.post("commands/branch/list", {})) as Table<Head>;
   heads.sort((a, b) => (b.committed ?? "").localeCompare(a.committed ?? ""));
   const others = hasAllBranches ? heads.slice(0, BRANCHES_MAX).map((head) => head.branch) : [];
   const logs = await Promise.all(
     [...new Set([api.branch, ...others])].map(async (branch) => {
       try {
-        return (
-          (await api.post("commands/log", {
-            branch,
-            limit: limit + 1,
-            all_parents: true,
-          })) as Table<Commit>
-        ).rows;
+        return await readLog(api, { branch, limit: limit + 1, ...filter });
       } catch (error) {
-        if (branch !== api.branch && errorBody(error).code === "denied") return [];
+        const { code = "" } = errorBody(error);
+        if (branch !== api.branch && ["denied", "not_found"].includes(code)) return [];
         throw error;
       }
     }),
@@ -63,10 +71,15 @@ async function loadHistory(api: GraphApi, hasAllBranches: boolean, limit: number
   const commits = [...new Map(logs.flat().map((one) => [one.commit, one])).values()].sort(
     (a, b) => b.position - a.position,
   );
-  const rows = assignLanes(commits.slice(0, limit), logs[0]?.[0]?.commit);
+  // A search omits commits, so its lines would connect the wrong ones.
+  const isSearch = Object.keys(filter).some((name) => name !== "all_parents");
+  const listed = commits.slice(0, limit);
+  const rows = isSearch
+    ? listed.map((one) => ({ ...one, lane: 0, incoming: [], outgoing: [], passing: [] }))
+    : assignLanes(listed, logs[0]?.[0]?.commit);
   const lastLane = Math.max(0, ...rows.flatMap((row) => [row.lane, ...row.outgoing]));
   const own = new Set(logs[0]?.map((one) => one.commit));
-  return { heads, own, rows, lastLane, hasMore: commits.length > limit };
+  return { heads, own, rows, lastLane, isSearch, hasMore: commits.length > limit };
 }
 
 /** Adds the changes of the schema to the latest commits that have nothing else for a title. */
@@ -89,12 +102,19 @@ function useSchemaChanges<T extends Commit>(commits: T[]): T[] {
 }
 
 function Lanes({ row, lastLane }: { row: LaneRow; lastLane: number }) {
-  const x = (lane: number) => 10 + 16 * lane;
+  const step = Math.min(16, LANES_WIDTH / lastLane);
+  const x = (lane: number) => 10 + step * lane;
   const [middle, own] = [ROW_HEIGHT / 2, x(row.lane)];
   const draw = (lanes: number[], path: (left: number) => string) =>
     lanes.map((lane) => <path key={lane} d={path(x(lane))} stroke={paletteColor(lane)} />);
   return (
-    <svg width={x(lastLane) + 10} height={ROW_HEIGHT} fill="none" strokeWidth={2} aria-hidden>
+    <svg
+      width={x(lastLane) + 10}
+      height={ROW_HEIGHT}
+      fill="none"
+      strokeWidth={step < 6 ? 1 : 2}
+      aria-hidden
+    >
       {draw(row.passing, (left) => `M${left},0V${ROW_HEIGHT}`)}
       {draw(row.incoming, (left) => `M${left},0Q${left},${middle} ${own},${middle}`)}
       {draw(row.outgoing, (left) => `M${own},${middle}Q${left},${middle} ${left},${ROW_HEIGHT}`)}
@@ -127,19 +147,6 @@ function CommitChanges({ commit, changes }: Commit) {
   );
 }
 
-/** The commit that a revision names. */
-export function useRevision(revision: string) {
-  return useRead(["revision", revision], async (api) => {
-    const { rows } = (await api.post("commands/log", {
-      branch: api.branch,
-      at: revision,
-      limit: 1,
-    })) as Table<Commit>;
-    if (!rows[0]) throw new Error("this revision has no commit");
-    return rows[0];
-  });
-}
-
 /** A link may name a commit that is older than those listed. */
 function CommitPanel({
   id,
@@ -151,7 +158,12 @@ function CommitPanel({
   isElsewhere: boolean;
 }) {
   const read = useRevision(id);
+  const { mayRevert } = useWriteRights();
   const [isReverting, setReverting] = useState(false);
+  const obstacleOf = ({ branch }: Commit) => {
+    if (!mayRevert) return "You may not revert commits of this branch";
+    return isElsewhere ? `Select the branch ${branch} to revert it` : undefined;
+  };
   const revert = () => {
     navigate({ commit: id });
     setReverting(true);
@@ -171,8 +183,8 @@ function CommitPanel({
                 Query here
               </button>
               <button
-                disabled={isElsewhere}
-                title={isElsewhere ? `Select the branch ${commit.branch} to revert it` : undefined}
+                disabled={isElsewhere || !mayRevert}
+                title={obstacleOf(commit)}
                 onClick={revert}
               >
                 <Undo2 />
@@ -199,6 +211,18 @@ function CommitPanel({
   );
 }
 
+function Heads({ names }: { names: string[] }) {
+  const first = names.includes("main") ? "main" : names[0];
+  if (!first) return null;
+  return (
+    <span className="chip" title={names.join(", ")}>
+      <GitBranch />
+      <span className="clip">{first}</span>
+      {names.length > 1 && <span className="muted">+{names.length - 1}</span>}
+    </span>
+  );
+}
+
 function Commits({
   history,
   onMore,
@@ -210,7 +234,10 @@ function Commits({
   const rows = useSchemaChanges(history.rows);
   const chosen = useLocation().get("commit") || rows[0]?.commit;
   const selected = rows.find((row) => row.commit === chosen);
-  if (!chosen) return <Empty icon={History} title="No commits yet" />;
+  if (!chosen)
+    return (
+      <Empty icon={History} title={history.isSearch ? "No commit matches" : "No commits yet"} />
+    );
   return (
     <div className="split history">
       <div className="column">
@@ -231,15 +258,11 @@ function Commits({
                   {[row.actor, timeOf(row.committed), subtitleOf(row)].filter(Boolean).join(" · ")}
                 </span>
               </span>
-              {heads
-                .filter((head) => head.commit === row.commit)
-                .slice(0, 3)
-                .map(({ branch }) => (
-                  <span key={branch} className="chip">
-                    <GitBranch />
-                    <span className="clip">{branch}</span>
-                  </span>
-                ))}
+              <Heads
+                names={heads
+                  .filter((head) => head.commit === row.commit)
+                  .map((head) => head.branch)}
+              />
             </button>
           ))}
           {hasMore && (
@@ -259,12 +282,44 @@ function Commits({
   );
 }
 
+function SearchForm({ kind, text }: { kind: Kind; text: string }) {
+  const [draft, setDraft] = useState({ kind, text });
+  return (
+    <Form
+      className="row"
+      onSubmit={() => navigate({ in: draft.kind, q: draft.text.trim(), commit: "" })}
+    >
+      <Select
+        label="Search by"
+        options={KINDS}
+        nameOf={sentence}
+        value={draft.kind}
+        onChange={(chosen) => setDraft({ ...draft, kind: chosen })}
+      />
+      <input
+        className="grow"
+        type="search"
+        aria-label="Search the history"
+        placeholder={SEARCHES[draft.kind]}
+        value={draft.text}
+        onChange={(event) => setDraft({ ...draft, text: event.target.value })}
+      />
+      <button>
+        <Search /> Search
+      </button>
+    </Form>
+  );
+}
+
 export function HistoryPage() {
   const [scope, setScope] = useState("Recent branches");
   const [limit, setLimit] = useState(100);
+  const place = useLocation();
+  const kind = KINDS.find((one) => one === place.get("in")) ?? "purpose";
+  const text = place.get("q") ?? "";
   const read = useRead(
-    ["history", scope, limit],
-    (api) => loadHistory(api, scope !== "This branch", limit),
+    ["history", scope, limit, kind, text],
+    (api) => loadHistory(api, scope !== "This branch", limit, filterOf(kind, text)),
     { keepsPrevious: true },
   );
   return (
@@ -277,7 +332,8 @@ export function HistoryPage() {
           onChange={setScope}
         />
       </PageHeading>
-      <section className="card fill">
+      <SearchForm key={kind + text} kind={kind} text={text} />
+      <section className="card fill" aria-busy={read.isPlaceholderData}>
         <Loaded read={read}>
           {(history) => <Commits history={history} onMore={() => setLimit(limit + 200)} />}
         </Loaded>

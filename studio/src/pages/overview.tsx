@@ -7,8 +7,8 @@ import { useApi } from "../api/context";
 import type { GraphType, Schema } from "../api/schema";
 import { edgesQuery, nodesQuery } from "../editor/languages";
 import { labelColor } from "../graph/model";
-import { Results } from "../graph/results";
-import { loadSample } from "../graph/sample";
+import { CurrentResults } from "../graph/results";
+import { nodesById, sampleIds } from "../graph/sample";
 import { Dot } from "../ui/controls";
 import { shorten } from "../ui/format";
 import { Empty, Loaded } from "../ui/states";
@@ -62,18 +62,27 @@ export function TypeCounts({ schema, showsSample, onSample, onRun }: Props) {
 export function Sample({ schema }: { schema: Schema }) {
   const api = useApi();
   const isEmpty = [...schema.nodes, ...schema.edges].every(({ count }) => count === 0);
-  // An edit reloads other reads, but must not replace what the user has explored.
+  // A write must not replace what the user has explored, so only the values are read again.
   const read = useQuery({
     queryKey: [useId(), isEmpty],
-    queryFn: () => loadSample(api, schema),
-    staleTime: (query) => (query.state.data?.rows.length ? "static" : 0),
+    async queryFn() {
+      const ids = await sampleIds(api, schema);
+      return { ids, table: await nodesById(api, ids) };
+    },
+    staleTime: (query) => (query.state.data?.ids.length ? "static" : 0),
     gcTime: 0,
   });
   return (
     <Loaded read={read}>
-      {(table) =>
+      {({ ids, table }) =>
         table.rows.length > 0 ? (
-          <Results key={read.dataUpdatedAt} table={table} schema={schema} isSample />
+          <CurrentResults
+            key={read.dataUpdatedAt}
+            reload={() => nodesById(api, ids)}
+            table={table}
+            schema={schema}
+            isSample
+          />
         ) : (
           <Empty icon={Waypoints} title="There are no nodes to show">
             <p>

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses the commit that the query page reads.
+// Chooses the commit that the query, search and schema pages read.
 import { useMutation } from "@tanstack/react-query";
 import { Clock } from "lucide-react";
 import { type ReactNode, useMemo, useState } from "react";
 import type { Table } from "../api/client";
 import { ApiContext, useApi, useRead, useSchema } from "../api/context";
+import { type Commit, useRevision } from "../api/log";
 import type { Schema } from "../api/schema";
 import { titleOf } from "../ui/commit_title";
 import { closeMenu, Form, Menu } from "../ui/controls";
 import { timeOf } from "../ui/format";
 import { navigate } from "../ui/location";
 import { Failure, Loaded } from "../ui/states";
-import { type Commit, useRevision } from "./history";
 
 function CommitChoice() {
   const api = useApi();

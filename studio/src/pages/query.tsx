@@ -6,18 +6,17 @@ import { errorBody } from "../api/client";
 import { useApi, useRead } from "../api/context";
 import { parseInput } from "../api/json";
 import { firstRows } from "../api/rows";
-import { type Schema, withSamples } from "../api/schema";
+import { type Schema, withProperties } from "../api/schema";
 import { Editor } from "../editor/editor";
 import { firstQuery, type Language, LANGUAGES, languagesOf } from "../editor/languages";
 import { isSame, RecentMenu, type Statement, useRecent } from "../editor/recent";
-import { Results } from "../graph/results";
+import { CurrentResults } from "../graph/results";
 import { Segments } from "../ui/controls";
 import { counted } from "../ui/format";
-import { useLocation } from "../ui/location";
 import { Empty, Failure, Loading } from "../ui/states";
 import { WritePreview } from "../write/preview";
 import { Sample, TypeCounts } from "./overview";
-import { Past, PastMenu } from "./past";
+import { PastMenu } from "./past";
 
 const FIRST_ROWS = 1_000;
 const ROWS_MAX = 100_000;
@@ -75,7 +74,9 @@ function useExecution() {
       if (!explain && /^\s*CREATE\s+(\w+\s+)?INDEX\b/i.test(query)) return { write: request };
       try {
         const table = await firstRows(api, { ...request, explain }, limit, running.current.signal);
-        return { table, elapsedMs: Math.round(performance.now() - start) };
+        const reload = (signal: AbortSignal) =>
+          firstRows(api, { ...request, explain }, limit, signal);
+        return { table, reload, elapsedMs: Math.round(performance.now() - start) };
       } catch (error) {
         if (errorBody(error).details?.method === "mutate") return { write: request };
         throw error;
@@ -111,12 +112,13 @@ function Outcome({
   if (read.isPending) return <Loading />;
   if (read.error) return <Failure error={read.error} showsPosition />;
   if (read.data?.table) {
-    const { table, elapsedMs } = read.data;
+    const { table, elapsedMs, reload } = read.data;
     const limit = 10 * table.rows.length;
     return (
       <>
-        <Results
+        <CurrentResults
           key={read.submittedAt}
+          reload={reload}
           table={table}
           elapsedMs={elapsedMs}
           schema={schema}
@@ -201,10 +203,10 @@ function Parameters({ text, onChange }: { text: string; onChange: (text: string)
   );
 }
 
-function Workbench({ schema }: { schema: Schema }) {
+export function QueryPage({ schema }: { schema: Schema }) {
   const { statement, hasParameters, set, recalled, recall } = useDraft(schema);
   const { lang, query } = statement;
-  const sampled = useRead(["samples", schema], (api) => withSamples(api, schema));
+  const complete = useRead(["properties", schema], (api) => withProperties(api, schema));
   const execution = useExecution();
   const { read, recent, run, clear } = execution;
   const isCurrent = read.variables !== undefined && isSame(read.variables, statement);
@@ -249,7 +251,7 @@ function Workbench({ schema }: { schema: Schema }) {
         <Editor
           key={lang}
           language={lang}
-          schema={sampled.data ?? schema}
+          schema={complete.data ?? schema}
           initialText={query}
           recalled={recalled}
           onChange={(text) => set({ [lang]: text })}
@@ -263,14 +265,5 @@ function Workbench({ schema }: { schema: Schema }) {
         <Outcome execution={execution} schema={schema} isCurrent={isCurrent} />
       </section>
     </>
-  );
-}
-
-export function QueryPage({ schema }: { schema: Schema }) {
-  const at = useLocation().get("at");
-  return at ? (
-    <Past at={at}>{(past) => <Workbench schema={past} />}</Past>
-  ) : (
-    <Workbench schema={schema} />
   );
 }

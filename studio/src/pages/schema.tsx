@@ -7,9 +7,8 @@ import {
   type Arrow,
   countArrows,
   type GraphType,
-  SAMPLED_ROWS,
   type Schema,
-  withSamples,
+  withProperties,
 } from "../api/schema";
 import { labelColor } from "../graph/model";
 import { Dot, PageHeading, Segments } from "../ui/controls";
@@ -179,11 +178,11 @@ function Diagram({ schema, counts, fits }: { schema: Schema; counts?: Arrow[]; f
 
 export function SchemaPage({ schema }: { schema: Schema }) {
   const [view, setView] = useState("Overview");
-  const sampled = useRead(["samples", schema], (api) => withSamples(api, schema));
+  const complete = useRead(["properties", schema], (api) => withProperties(api, schema));
   const counts = useRead(["arrows", schema], (api) => countArrows(api, schema));
   const hint = schema.isTyped
     ? `${counted(schema.nodes.length, "node type")} and ${counted(schema.edges.length, "edge type")}.`
-    : `This graph is schemaless. The properties are those of ${SAMPLED_ROWS} rows of each label and edge type.`;
+    : "This graph is schemaless. The properties are those that its rows have.";
   return (
     <>
       <PageHeading title="Schema" hint={hint}>
@@ -199,7 +198,7 @@ export function SchemaPage({ schema }: { schema: Schema }) {
         {view === "Source" ? (
           <pre className="scroll mono">{schema.source}</pre>
         ) : (
-          <Loaded read={sampled}>
+          <Loaded read={complete}>
             {(data) => <Diagram schema={data} counts={counts.data} fits={view === "Overview"} />}
           </Loaded>
         )}

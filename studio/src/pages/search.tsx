@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useMutation } from "@tanstack/react-query";
+import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { Search, SlidersHorizontal } from "lucide-react";
 import { useState } from "react";
 import type { Body, GraphApi, Table } from "../api/client";
 import { useApi } from "../api/context";
 import { parseInput, stringify } from "../api/json";
-import { SAMPLED_TYPES, type Schema } from "../api/schema";
+import type { Schema } from "../api/schema";
 import { Results } from "../graph/results";
 import { Form, PageHeading, Select } from "../ui/controls";
+import { navigate, useLocation } from "../ui/location";
 import { Empty, Loaded } from "../ui/states";
 
 const LIMIT = 100;
+const LABELS_MAX = 50;
 /** The label and the placeholder of each option. */
 const OPTIONS = {
   where: ["Filter", '{"year": 2025}'],
@@ -73,15 +75,21 @@ function interleaved(tables: Table[], warnings: string[]): Table {
 }
 
 /** A label that cannot be searched gives a warning, unless none can be. */
-async function rank(api: GraphApi, labels: string[], request: Request): Promise<Table> {
+async function rank(
+  api: GraphApi,
+  labels: string[],
+  request: Request,
+  signal: AbortSignal,
+): Promise<Table> {
   const [tables, failures, warnings]: [Table[], unknown[], string[]] = [[], [], []];
-  if (labels.length > SAMPLED_TYPES)
-    warnings.push(`only the first ${SAMPLED_TYPES} labels were searched; select another one`);
-  for (const type of labels.slice(0, SAMPLED_TYPES)) {
+  if (labels.length > LABELS_MAX)
+    warnings.push(`only the first ${LABELS_MAX} labels were searched; select another one`);
+  for (const type of labels.slice(0, LABELS_MAX)) {
     try {
-      const body = { type, branch: api.branch, limit: LIMIT, ...request };
-      tables.push((await api.post("search", body)) as Table);
+      const body = { type, ...api.state, limit: LIMIT, ...request };
+      tables.push((await api.post("search", body, { signal })) as Table);
     } catch (error) {
+      signal.throwIfAborted();
       failures.push(error);
       warnings.push(`${type} was not searched: ${(error as Error).message}`);
     }
@@ -118,21 +126,64 @@ function OptionFields({ value, onChange }: { value: Options; onChange: (next: Op
   );
 }
 
-export function SearchPage({ schema }: { schema: Schema }) {
+/** The URL holds the search, so that the Back button returns to it. */
+interface Asked {
+  title: string;
+  text: string;
+  options?: Options;
+}
+
+const chosenIn = (targets: ReturnType<typeof targetsOf>, title: string) =>
+  targets.find((one) => one.title === title) ?? targets[0];
+
+function Hits({ schema, asked }: { schema: Schema; asked: Asked }) {
   const api = useApi();
-  const targets = targetsOf(schema);
-  const [title, setTitle] = useState(targets[0].title);
-  const [text, setText] = useState("");
-  const [options, setOptions] = useState<Options>();
-  const { labels, ...target } = targets.find((one) => one.title === title) ?? targets[0];
-  const search = useMutation({
-    mutationFn: () =>
-      labels ? rank(api, labels, requestOf(text.trim(), options ?? {})) : scan(api, text.trim()),
+  const { labels } = chosenIn(targetsOf(schema), asked.title);
+  const read = useQuery({
+    queryKey: [api.graph, api.state, "search", asked],
+    queryFn: ({ signal }) =>
+      labels
+        ? rank(api, labels, requestOf(asked.text, asked.options ?? {}), signal)
+        : scan(api, asked.text),
   });
+  // Going back from a hit starts the view again at its table.
+  const hasHit = useLocation().has("hit");
+  const [view, setView] = useState({ hasHit, returns: 0 });
+  if (view.hasHit !== hasHit) setView({ hasHit, returns: view.returns + Number(!hasHit) });
+  return (
+    <Loaded read={read}>
+      {(table) => (
+        <Results
+          key={view.returns}
+          table={table}
+          schema={schema}
+          prefersTable
+          isOutdated={read.isFetching}
+          onSelect={() => navigate({ hit: "1" })}
+        />
+      )}
+    </Loaded>
+  );
+}
+
+function SearchForm({ schema, asked }: { schema: Schema; asked?: Asked }) {
+  const cache = useQueryClient();
+  const { graph, state } = useApi();
+  const targets = targetsOf(schema);
+  const [title, setTitle] = useState(asked?.title ?? targets[0].title);
+  const [text, setText] = useState(asked?.text ?? "");
+  const [options, setOptions] = useState(asked?.options);
+  const { labels, ...target } = chosenIn(targets, title);
+  const search = () => {
+    const next = { title, text: text.trim(), options };
+    void cache.invalidateQueries({ queryKey: [graph, state, "search", next] });
+    const given = options && new URLSearchParams(options).toString();
+    navigate({ in: title, q: next.text, options: given ?? "", hit: "" });
+  };
   return (
     <>
       <PageHeading title="Search" hint={target.hint} />
-      <Form className="stack" onSubmit={() => search.mutate()}>
+      <Form className="stack" onSubmit={search}>
         <div className="row">
           <Select
             label="Search in"
@@ -166,17 +217,30 @@ export function SearchPage({ schema }: { schema: Schema }) {
         </div>
         {labels && options && <OptionFields value={options} onChange={setOptions} />}
       </Form>
+    </>
+  );
+}
+
+export function SearchPage({ schema }: { schema: Schema }) {
+  const place = useLocation();
+  const [title, options] = [place.get("in"), place.get("options")];
+  const asked = title
+    ? {
+        title,
+        text: place.get("q") ?? "",
+        options: options ? Object.fromEntries(new URLSearchParams(options)) : undefined,
+      }
+    : undefined;
+  return (
+    <>
+      <SearchForm key={`form ${stringify(asked)}`} schema={schema} asked={asked} />
       <section className="card fill">
-        {search.isIdle ? (
+        {asked ? (
+          <Hits key={stringify(asked)} schema={schema} asked={asked} />
+        ) : (
           <Empty icon={Search} title="Find a node">
             <p>Select a result to inspect it, edit it or draw its neighbours.</p>
           </Empty>
-        ) : (
-          <Loaded read={search}>
-            {(table) => (
-              <Results key={search.submittedAt} table={table} schema={schema} prefersTable />
-            )}
-          </Loaded>
         )}
       </section>
     </>

@@ -6,7 +6,7 @@ import { useRead, useWrite } from "../api/context";
 import { type Row, textOf } from "../api/json";
 import { Badge, Dialog, PageHeading, Select } from "../ui/controls";
 import { DataTable } from "../ui/data_table";
-import { heading } from "../ui/format";
+import { counted, heading } from "../ui/format";
 import { Empty, Failure, Loaded } from "../ui/states";
 
 const OPEN_STATES = ["submitted", "ready", "leased", "running"] as const;
@@ -27,15 +27,40 @@ function CancelDialog({
   const cancel = useWrite((api, item: string, key) =>
     api.post("commands/work/cancel", { tenant, id: item }, { key }),
   );
+  const dependants = useRead(
+    ["dependants", tenant, id],
+    (api) =>
+      api.post("commands/work/list", {
+        tenant,
+        dependants_of: id,
+        limit: ITEMS_MAX,
+      }) as Promise<Table>,
+    { gcTime: 0 },
+  );
   return (
     <Dialog
       title={`Cancel ${id}?`}
       action="Cancel item"
-      disabled={cancel.isPending}
+      disabled={cancel.isPending || !dependants.isSuccess}
       onSubmit={() => cancel.mutate(id, { onSuccess: onClose })}
       onClose={onClose}
     >
       <p>Workers can no longer claim or finish a cancelled item.</p>
+      <Loaded read={dependants}>
+        {({ rows }) =>
+          rows.length > 0 && (
+            <>
+              <p className="notice warning">
+                This also cancels {rows.length === ITEMS_MAX && "at least "}
+                {counted(rows.length, "dependent item")}.
+              </p>
+              <div className="card excerpt">
+                <DataTable table={{ columns: ["id", "queue", "payload"], rows }} nameOf={heading} />
+              </div>
+            </>
+          )
+        }
+      </Loaded>
       <Failure error={cancel.error} />
     </Dialog>
   );
@@ -56,7 +81,7 @@ function Items({ tenant, queue }: { tenant: string; queue: string }) {
     POLLING,
   );
   const cell = (column: string, row: Row) => {
-    if (column === "state") return <Badge state={textOf(row.state)} />;
+    if (column === "state") return <Badge state={row.expired ? "expired" : textOf(row.state)} />;
     if (column === "")
       return (
         OPEN_STATES.some((open) => open === row.state) && (
@@ -126,7 +151,7 @@ function Queues({ rows }: { rows: Row[] }) {
     <>
       <section className="card">
         <DataTable
-          table={{ columns: ["queue", "tenant", ...STATES], rows }}
+          table={{ columns: ["queue", "tenant", ...STATES, "expired"], rows }}
           nameOf={heading}
           cell={cell}
         />

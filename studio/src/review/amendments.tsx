@@ -5,6 +5,7 @@ import { useState } from "react";
 import { type Change, typeOf } from "../api/changes";
 import { useWrite } from "../api/context";
 import type { Branches, Pair } from "../api/merge";
+import { ChangeName } from "../ui/changes";
 import { reveal } from "../ui/contrast";
 import { Dialog, IconButton } from "../ui/controls";
 import { Failure } from "../ui/states";
@@ -84,12 +85,27 @@ export function JoinRows({
   );
 }
 
+function effectOnApprovals({ request, rights, readiness }: Review): string {
+  const approvers = request.reviews
+    .filter((one) => one.counts && one.verdict === "approve")
+    .map((one) => one.actor);
+  const lapse = approvers.includes(rights.actor ?? "")
+    ? `Your approval lapses${approvers.length > 1 ? ", as do the others" : ""}.`
+    : approvers.length > 0
+      ? "Its approvals lapse."
+      : "";
+  if (!rights.mayReview || request.author === rights.actor) return lapse;
+  return readiness.protection?.independent
+    ? `${lapse} You will be one of its writers, so another reviewer must approve it.`
+    : `${lapse} You can approve it afterwards.`;
+}
+
 export function DiscardRow({ review, change }: { review: Review; change: Change }) {
   const { branches, pin, rights, request } = review;
   const [property, setProperty] = useState<string>();
   const discard = useWrite(async (api, name: string, key) => {
     const typeFor = await exactTypes(api, pin.shown.commit);
-    return api.post(
+    const done = await api.post(
       "commands/branch/discard",
       {
         ...branches,
@@ -99,6 +115,8 @@ export function DiscardRow({ review, change }: { review: Review; change: Change 
       },
       { key },
     );
+    pin.follow((done as { commit: string }).commit);
+    setProperty(undefined);
   });
   if (request.state !== "open" || !rights.mayPropose) return null;
   const names =
@@ -117,12 +135,18 @@ export function DiscardRow({ review, change }: { review: Review; change: Change 
           title="Discard a change"
           action="Discard"
           disabled={discard.isPending}
-          onSubmit={() => discard.mutate(property, { onSuccess: close })}
+          onSubmit={() => discard.mutate(property)}
           onClose={close}
         >
           <p>
-            This commits to {branches.source}, so earlier approvals lapse. An inserted node goes
-            with its edges.
+            <span className="muted">{change.type.name}</span>{" "}
+            <strong>
+              <ChangeName change={change} />
+            </strong>
+          </p>
+          <p>
+            This commits to {branches.source}. {effectOnApprovals(review)}
+            {change.op === "insert" && change.kind === "node" && " The node goes with its edges."}
           </p>
           {["", ...(names ?? []).filter((name) => !name.startsWith("@"))].map((name) => (
             <label key={name} className="row">

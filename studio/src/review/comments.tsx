@@ -3,14 +3,16 @@
 import { GitCommitHorizontal, MessageSquarePlus, Trash2 } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { type Change, typeOf } from "../api/changes";
-import { useWrite } from "../api/context";
+import { useApi, useWrite } from "../api/context";
 import type { Comment, RowName } from "../api/review";
-import type { Commit } from "../pages/history";
+import type { Commit } from "../api/log";
 import { ChangedRow } from "../ui/changes";
 import { titleOf } from "../ui/commit_title";
 import { Dialog, Form, IconButton } from "../ui/controls";
 import { timeOf } from "../ui/format";
+import { linkTo, useLocation } from "../ui/location";
 import { Markdown } from "../ui/markdown";
+import { recalled, useSessionState } from "../ui/session";
 import { Failure } from "../ui/states";
 import { DiscardRow } from "./amendments";
 import type { Review } from "./hooks";
@@ -24,6 +26,14 @@ const VERBS = {
   withdraw: "withdrew a review of",
 };
 
+const draftName = (request: number, row?: Change) => [
+  "comment",
+  request,
+  row?.kind,
+  row?.type.name,
+  row?.id,
+];
+
 function Composer({
   request,
   row,
@@ -36,23 +46,23 @@ function Composer({
   commit?: string | null;
   onClose?: () => void;
 }) {
-  const [text, setText] = useState("");
+  const [text, setText] = useSessionState(draftName(request, row), "");
   const send = useWrite(async (api, input: string, key) => {
     const about = row && { [row.kind]: [(await exactTypes(api, commit))(row.type.name), row.id] };
     return api.post("commands/request/comment", { request, text: input, ...about }, { key });
   });
   const isDisabled = send.isPending || !text.trim();
-  const onSuccess = () => {
+  const finish = () => {
     setText("");
     onClose?.();
   };
-  const submit = () => isDisabled || send.mutate(text, { onSuccess });
+  const submit = () => isDisabled || send.mutate(text, { onSuccess: finish });
   return (
     <Form className="composer" onSubmit={submit}>
       <textarea
         aria-label={row ? "Comment on the row" : "Comment on the request"}
         placeholder="Write a comment"
-        autoFocus={!!row}
+        autoFocus={!!row && !text}
         readOnly={send.isPending}
         value={text}
         onChange={(event) => setText(event.target.value)}
@@ -63,7 +73,7 @@ function Composer({
       <Failure error={send.error} />
       <div className="row end">
         {onClose && (
-          <button type="button" onClick={onClose}>
+          <button type="button" onClick={finish}>
             Cancel
           </button>
         )}
@@ -166,12 +176,17 @@ export function DiscussedRow({
   isGrouped?: boolean;
   review?: Review;
 }) {
-  const [isWriting, setWriting] = useState(false);
+  const { graph } = useApi();
+  const [isWriting, setWriting] = useState<boolean>(
+    () => !!review && !!recalled(graph, draftName(review.request.request, row.change), ""),
+  );
+  const isSought = useLocation().get("row") === row.change.id;
   if (!review) return <ChangedRow {...row} />;
   const { request, comments } = review.request;
   return (
     <ChangedRow
       {...row}
+      isSought={isSought}
       action={
         <>
           <DiscardRow review={review} change={row.change} />
@@ -197,6 +212,30 @@ export function DiscussedRow({
         />
       )}
     </ChangedRow>
+  );
+}
+
+const linkToRow = ({ id }: RowName) => linkTo({ view: "", type: "", op: "", row: id });
+
+/** Lists the rows that have comments, each with its last one. */
+export function RowComments({ review: { request, pin } }: { review: Review }) {
+  const about = request.comments.flatMap(({ row, text }) => (row ? { row, text } : []));
+  const last = [...new Map(about.map((one) => [JSON.stringify(one.row), one])).values()];
+  const nameOf = useRowNames(
+    about.map(({ row }) => row),
+    [pin.shown.commit, pin.shown.base],
+  );
+  if (last.length === 0) return null;
+  return (
+    <section className="card panel" aria-label="Comments on rows">
+      <h2>Comments on rows</h2>
+      {last.map(({ row, text }, index) => (
+        <a key={index} href={linkToRow(row)}>
+          <span className="clip">{nameOf(row)}</span>
+          <span className="clip muted small">{text}</span>
+        </a>
+      ))}
+    </section>
   );
 }
 
@@ -233,7 +272,10 @@ export function Conversation({ review }: { review: Review }) {
   const events = [...commits.toReversed(), ...comments].sort((a, b) => when(a) - when(b));
   const subjectOf = (row: RowName) => (
     <p className="subject">
-      <bdi className="muted">{typeOf(row).type}</bdi> <strong>{nameOf(row)}</strong>
+      <bdi className="muted">{typeOf(row).type}</bdi>{" "}
+      <a href={linkToRow(row)}>
+        <strong>{nameOf(row)}</strong>
+      </a>
     </p>
   );
   return (

@@ -3,7 +3,7 @@
 import { Check } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { useRead, useWrite } from "../api/context";
-import { parseInput, type Value } from "../api/json";
+import { isRow, member, parseInput, type Row, type Value } from "../api/json";
 import {
   type Choice,
   type Conflict,
@@ -11,7 +11,8 @@ import {
   pendingSource,
   resolveConflict,
 } from "../api/merge";
-import { reveal, versionOf } from "../ui/contrast";
+import { unwrap } from "../api/typed";
+import { reveal, type Version, versionOf } from "../ui/contrast";
 import { Badge, Dialog } from "../ui/controls";
 import { isSame, UnknownTypes, useContrast } from "../ui/difference";
 import { counted, sentence } from "../ui/format";
@@ -22,7 +23,7 @@ import { useRowNames } from "./row_names";
 const PAGE_CONFLICTS = 50;
 const SIDES = ["ours", "theirs"] as const;
 type Side = (typeof SIDES)[number];
-type Resolution = Side | { json: string };
+type Resolution = Side | "both" | { json: string };
 
 const branchOf = (merge: Merge, side: Side) => (side === "ours" ? merge.into : merge.source);
 
@@ -41,13 +42,16 @@ export function mirrored(conflict: Conflict): Conflict {
     theirs: conflict.ours,
     ours_deletes: conflict.theirs_deletes,
     theirs_deletes: conflict.ours_deletes,
+    ours_takes_back: conflict.theirs_takes_back,
+    theirs_takes_back: conflict.ours_takes_back,
     message,
   };
 }
 
 function choiceOf(input: Resolution): Choice {
-  if (input === "ours") return { ours: true };
-  return input === "theirs" ? { theirs: true } : { value: parseInput(input.json, "the value") };
+  return typeof input === "string"
+    ? ({ [input]: true } as Choice)
+    : { value: parseInput(input.json, "the value") };
 }
 
 function useResolve(merge: Merge, { conflict }: Conflict) {
@@ -95,16 +99,115 @@ interface CardProps {
   isEditable: boolean;
 }
 
+/** Lists all that a choice removes of the other side's work. */
+function Losses({ conflict, side }: { conflict: Conflict; side: Side }) {
+  const [deleted, takenBack = []] = [conflict[`${side}_deletes`], conflict[`${side}_takes_back`]];
+  return (
+    <>
+      {deleted && (
+        <p className="small" data-tone="bad">
+          Deletes <bdi>{reveal(deleted)}</bdi>
+        </p>
+      )}
+      {takenBack.map((text, index) => (
+        <p key={index} className="small" data-tone="bad">
+          Takes back <bdi>{reveal(text)}</bdi>
+        </p>
+      ))}
+    </>
+  );
+}
+
+/** Shows the versions of a whole row by their properties. The ids of its endpoints are left out. */
+function RowVersion({ conflict, side }: { conflict: Conflict; side: Side | "base" }) {
+  const rows = [conflict.base, conflict.ours, conflict.theirs].map(propertiesOf);
+  const own = propertiesOf(conflict[side]);
+  if (!own)
+    return (
+      <span className="value" data-type="blank">
+        No such row
+      </span>
+    );
+  const names = Object.keys(own).filter((name) => own[name] !== null);
+  if (names.length === 0)
+    return (
+      <span className="value" data-type="blank">
+        The row, without properties
+      </span>
+    );
+  const index = ["base", ...SIDES].indexOf(side);
+  return names.map((name) => (
+    <PropertyVersion
+      key={name}
+      name={name}
+      index={index}
+      versions={rows.map((row) => versionOf(member(row ?? own, name), !conflict.isPlain))}
+    />
+  ));
+}
+
+function propertiesOf(value: Value): Row | undefined {
+  const [, row] = unwrap(value);
+  if (!isRow(row)) return undefined;
+  return Object.fromEntries(
+    Object.entries(row).filter(([name]) => !/^@(id|src|dst|from|to|type)/.test(name)),
+  );
+}
+
+function PropertyVersion({
+  name,
+  versions,
+  index,
+}: {
+  name: string;
+  versions: Version[];
+  index: number;
+}) {
+  const { lines, toggle } = useContrast(versions);
+  return (
+    <div>
+      <bdi className="muted">{reveal(name)}</bdi> {lines[index]} {toggle}
+    </div>
+  );
+}
+
+function Explanation({ conflict, merge }: Pick<CardProps, "conflict" | "merge">) {
+  return (
+    <>
+      {" "}
+      <p className="muted">{messageOf(conflict, (side) => branchOf(merge, side))}</p>
+      {conflict.subject && !conflict.property && (
+        <p className="mono muted prose">{reveal(conflict.subject)}</p>
+      )}
+      {conflict.suggested_rule && (
+        <p className="muted small prose">
+          A rule would merge such values: <span className="mono">{conflict.suggested_rule}</span>
+        </p>
+      )}
+    </>
+  );
+}
+
 function ConflictCard({ conflict, merge, name, isEditable }: CardProps) {
   const { resolution, property, id } = conflict;
   const resolve = useResolve(merge, conflict);
-  const version = (value: Value) =>
-    id && !property && value === null
-      ? { text: "No such row", type: "" }
-      : versionOf(value, !conflict.isPlain);
+  const version = (value: Value) => versionOf(value, !conflict.isPlain);
   const sides = [version(conflict.ours), version(conflict.theirs)] as const;
   const entered = resolution && typeof resolution === "object" ? [version(resolution.value)] : [];
   const { lines, toggle } = useContrast([version(conflict.base), ...sides, ...entered]);
+  const values = [conflict.base, conflict.ours, conflict.theirs];
+  const isWholeRow = !!id && !property && values.every((one) => one === null || propertiesOf(one));
+  const hasValues = !conflict.can_keep_both;
+  const shown = (side: Side | "base", index: number) =>
+    hasValues && (isWholeRow ? <RowVersion conflict={conflict} side={side} /> : lines[index]);
+  const choice = (chosen: Side | "both", text: string) => (
+    <button
+      aria-pressed={resolution === chosen}
+      onClick={() => resolve.isPending || resolve.mutate(chosen)}
+    >
+      {resolution === chosen && <Check />} <span className="clip">{text}</span>
+    </button>
+  );
   return (
     <article className="change">
       <header className="row wrap">
@@ -115,36 +218,33 @@ function ConflictCard({ conflict, merge, name, isEditable }: CardProps) {
           {id && property && " · "}
           {reveal(property ?? "")}
         </strong>
-        {toggle}
-        {isEditable && property && id && <OtherValue conflict={conflict} merge={merge} />}
+        {hasValues && !isWholeRow && toggle}
+        {isEditable && hasValues && property && id && (
+          <OtherValue conflict={conflict} merge={merge} />
+        )}
       </header>
-      <p className="muted">{messageOf(conflict, (side) => branchOf(merge, side))}</p>
+      <Explanation conflict={conflict} merge={merge} />
       <div className="sides">
-        <div className="side base">
-          <p>Common ancestor</p>
-          {lines[0]}
-        </div>
+        {hasValues && (
+          <div className="side base">
+            <p>Common ancestor</p>
+            {shown("base", 0)}
+          </div>
+        )}
         {SIDES.map((side, index) => (
           <div key={side} className="side" data-chosen={resolution === side}>
-            {isEditable ? (
-              <button
-                aria-pressed={resolution === side}
-                onClick={() => resolve.isPending || resolve.mutate(side)}
-              >
-                {resolution === side && <Check />}
-                <span className="clip">Use {branchOf(merge, side)}</span>
-              </button>
-            ) : (
-              <p>{branchOf(merge, side)}</p>
-            )}
-            {lines[1 + index]}
-            {conflict[`${side}_deletes`] && (
-              <p className="small" data-tone="bad">
-                Deletes <bdi>{reveal(conflict[`${side}_deletes`] ?? "")}</bdi>
-              </p>
-            )}
+            {isEditable && choice(side, `Use ${branchOf(merge, side)}`)}
+            {!isEditable && <p>{branchOf(merge, side)}</p>}
+            {shown(side, 1 + index)}
+            <Losses conflict={conflict} side={side} />
           </div>
         ))}
+        {conflict.can_keep_both && isEditable && (
+          <div className="side" data-chosen={resolution === "both"}>
+            {choice("both", "Keep both")}
+            <p className="small">Takes nothing back</p>
+          </div>
+        )}
         {lines[3] && (
           <div className="side" data-chosen>
             <p>Entered value</p>

@@ -8,6 +8,7 @@ import type { MergeRequest, Verdict } from "../api/review";
 import { Dialog } from "../ui/controls";
 import { counted, sentence, timeOf } from "../ui/format";
 import { linkTo } from "../ui/location";
+import { useSessionState } from "../ui/session";
 import { Failure } from "../ui/states";
 import { UpdateSource } from "./amendments";
 import type { Review } from "./hooks";
@@ -40,7 +41,7 @@ function VerdictDialog({
 }) {
   const { shown, hasMoved } = review.pin;
   const { noun, effect } = VERDICTS[verdict];
-  const [text, setText] = useState("");
+  const [text, setText] = useSessionState(["reason", shown.request], "");
   const send = useWrite((api, input: string, key) => {
     const body = { request: shown.request, commit: shown.commit ?? "", text: input };
     return verdict === "approve"
@@ -56,7 +57,14 @@ function VerdictDialog({
       }
       action={`Submit ${noun}`}
       disabled={send.isPending || hasMoved}
-      onSubmit={() => send.mutate(text, { onSuccess: onClose })}
+      onSubmit={() =>
+        send.mutate(text, {
+          onSuccess() {
+            setText("");
+            onClose();
+          },
+        })
+      }
       onClose={onClose}
     >
       <p>
@@ -181,6 +189,27 @@ function Assessment({ review }: { review: Review }) {
   );
 }
 
+const QUEUE_REASONS: Record<string, string> = {
+  approvals: "it passes no condition",
+  touched: "it touches later changes of the target",
+  conflicts: "it conflicts with the target",
+  checks: "a check has failed",
+  doubtful: "the refresh has doubts",
+  schema: "it changes the schema",
+};
+
+function QueueNote({ queue, queue_reason: reason }: MergeRequest) {
+  if (!queue) return null;
+  const action = queue === "sent_back" ? "sent it back" : "left it to a person";
+  return (
+    <p className="muted small">
+      {queue === "waiting"
+        ? "It waits in the merge queue."
+        : `The merge queue has ${action}: ${QUEUE_REASONS[reason ?? ""] ?? reason}.`}
+    </p>
+  );
+}
+
 export function MergeBox({ review }: { review: Review }) {
   const { readiness, rights, pin, branches } = review;
   const [isAsking, setAsking] = useState(false);
@@ -202,6 +231,7 @@ export function MergeBox({ review }: { review: Review }) {
   return (
     <section className="card panel" aria-label="Merge">
       <Assessment review={review} />
+      <QueueNote {...review.request} />
       {rights.mayMerge ? (
         <button className="primary" disabled={isBlocked} onClick={() => setAsking(true)}>
           <GitMerge />
@@ -237,6 +267,14 @@ export function Outcome({ request }: { request: MergeRequest }) {
       <p className="muted">
         {ended ? `By ${actor}, ${timeOf(ended)}` : "One of its branches was deleted."}
       </p>
+      {request.allowed_by && (
+        <p className="muted">
+          {request.allowed_by === "approvals"
+            ? "Its approvals"
+            : `The condition ${request.allowed_by}`}{" "}
+          allowed the queue to merge it.
+        </p>
+      )}
       {commit && (
         <a className="row" href={linkTo({ page: "history", branch: target, commit })}>
           <span className="grow">View the merge commit</span>
@@ -267,7 +305,10 @@ export function CloseRequest({ request }: { request: number }) {
           onSubmit={() => close.mutate(request)}
           onClose={() => setAsking(false)}
         >
-          <p>The branch and the comments are kept. A closed request cannot be reopened.</p>
+          <p>
+            The branch and the comments are kept, but unfinished resolutions of its conflicts are
+            not. A closed request cannot be reopened.
+          </p>
           <Failure error={close.error} />
         </Dialog>
       )}

@@ -27,7 +27,7 @@ export const keepsResult = ({ state }: { state: { data: unknown } }) =>
 export function usePolled<T>(
   key: unknown[],
   read: (api: GraphApi) => Promise<T>,
-  { enabled = true, isPaused = false } = {},
+  { enabled = true, isPaused = false, isKept = false } = {},
 ) {
   const api = useApi();
   const durationMs = useRef(0);
@@ -40,7 +40,7 @@ export function usePolled<T>(
       return result;
     },
     enabled,
-    gcTime: 0,
+    gcTime: isKept ? undefined : 0,
     structuralSharing: true,
     refetchOnWindowFocus: true,
     refetchInterval: ({ state }) =>
@@ -84,14 +84,18 @@ export interface Pin<T = Proposal> {
   latest: T;
   hasMoved: boolean;
   advance: () => void;
+  /** Shows this commit once it is the latest. The user has made it on the one that is shown. */
+  follow: (commit: string) => void;
 }
 
 /** Follows `latest` only while it has the commit and the merge base that are shown. */
 export function usePin<T extends Proposal>(latest: T): Pin<T> {
   const [shown, show] = useState(latest);
   const hasMoved = !isSameRange(shown, latest);
-  if (!hasMoved && shown !== latest) show(latest);
-  return { shown, latest, hasMoved, advance: () => show(latest) };
+  const [own, follow] = useState<string>();
+  const isOwn = latest.commit === own && latest.base === shown.base;
+  if ((!hasMoved || isOwn) && shown !== latest) show(latest);
+  return { shown, latest, hasMoved, advance: () => show(latest), follow };
 }
 
 /** Runs `request check`, and runs it again whenever one of its inputs changes. */

@@ -81,24 +81,33 @@ export function ResolvedMergeDialog({
     <Dialog
       title={`Merge ${merge.source} into ${merge.into}`}
       action={commit.isPending ? "Merging…" : "Confirm merge"}
-      disabled={!read.isSuccess || read.isFetching || commit.isPending}
+      disabled={
+        !read.isSuccess ||
+        read.data.plan.outcome === "conflicts" ||
+        read.isFetching ||
+        commit.isPending
+      }
       onSubmit={() => read.data && commit.mutate(read.data.pinned)}
       onClose={onClose}
     >
       {children}
       <Loaded read={read}>
-        {({ plan: { changes, schema } }) => (
-          <>
-            <p className="muted">{effectOn(merge.into, changes)}</p>
-            <Totals totals={changes} />
-            {schema.map((one, index) => (
-              <p key={index} className={one.change === "drop" ? "notice failure" : undefined}>
-                Schema: {one.change} {subjectName(one)}
-                {one.change === "drop" && ", with its data"}
-              </p>
-            ))}
-          </>
-        )}
+        {({ plan: { outcome, changes, schema } }) =>
+          outcome === "conflicts" ? (
+            <p className="notice warning">Some conflicts remain, and need a choice of their own.</p>
+          ) : (
+            <>
+              <p className="muted">{effectOn(merge.into, changes)}</p>
+              <Totals totals={changes} />
+              {schema.map((one, index) => (
+                <p key={index} className={one.change === "drop" ? "notice failure" : undefined}>
+                  Schema: {one.change} {subjectName(one)}
+                  {one.change === "drop" && ", with its data"}
+                </p>
+              ))}
+            </>
+          )
+        }
       </Loaded>
       <Failure error={commit.error} />
     </Dialog>

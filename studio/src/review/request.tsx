@@ -4,16 +4,17 @@ import { ArrowRight, CircleAlert } from "lucide-react";
 import { useRead } from "../api/context";
 import { planMerge, withTypes } from "../api/merge";
 import type { MergeRequest, Readiness } from "../api/review";
-import { sentence, timeOf } from "../ui/format";
+import { sentence, timeOf, wholeSentence } from "../ui/format";
 import { linkTo } from "../ui/location";
 import { Markdown } from "../ui/markdown";
 import { Loaded } from "../ui/states";
 import { ResolveByUpdate } from "./amendments";
 import { CheckList, Checks, checksOf } from "./checks";
-import { Conversation } from "./comments";
+import { Conversation, RowComments } from "./comments";
 import { Conflicts, mirrored, PendingMerge } from "./conflicts";
 import { CloseRequest, MergeBox, Outcome, Reviews, updateOfSource } from "./decisions";
 import { Overlap } from "./findings";
+import { InboxSteps } from "./inbox";
 import { type Review, usePolled, useReview } from "./hooks";
 import {
   BranchName,
@@ -120,6 +121,7 @@ function Heading({ review: { request, pin, rights } }: { review: Review }) {
           <CloseRequest request={request.request} />
         )}
         <Share />
+        <InboxSteps request={request.request} />
       </div>
       <div className="row wrap">
         <span className="request-state" data-request={state}>
@@ -149,11 +151,23 @@ function Request({ request }: { request: MergeRequest }) {
       <Heading review={review} />
       <Moved pin={review.pin} />
       {review.isRestricted && <Restricted />}
+      {request.doubts.length > 0 && (
+        <div className="notice warning losses" role="note" aria-label="Doubts">
+          <CircleAlert />
+          <div>
+            <strong>The refresh doubts this version of its source</strong>
+            {request.doubts.map((doubt, index) => (
+              <p key={index}>{wholeSentence(doubt)}</p>
+            ))}
+          </div>
+        </div>
+      )}
       <div className="review-columns">
         <aside className="stack">
           {request.state === "open" ? <MergeBox review={review} /> : <Outcome request={request} />}
           <Reviews review={review} />
           <CheckList review={review} />
+          <RowComments review={review} />
           {description && (
             <section className="card panel">
               <h2>Description</h2>

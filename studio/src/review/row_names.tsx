@@ -10,9 +10,10 @@ import type { RowName } from "../api/review";
 import { loadSchema, type Schema } from "../api/schema";
 import { useCaptions } from "../graph/captions";
 import { Ends, NodeName } from "../ui/changes";
+import { reveal } from "../ui/contrast";
 
 /** `kind` is that of a conflict. */
-type Named = RowName & { kind?: string };
+type Named = RowName & { kind?: string; subject?: string };
 type Found = { key: string; a: Row; b?: Row };
 
 const QUERIES = {
@@ -78,7 +79,7 @@ export function useRowNames(rows: Named[], commits: (string | null | undefined)[
   });
   return (row: Named): ReactNode => {
     const { a, b } = data?.get(keyOf(row)) ?? {};
-    if (!a) return <bdi>{row.id}</bdi>;
+    if (!a) return <bdi>{reveal(row.subject ?? row.id)}</bdi>;
     return b ? <Ends ends={[namedNode(a), namedNode(b)]} /> : <NodeName node={namedNode(a)} />;
   };
 }

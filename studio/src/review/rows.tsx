@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The changed rows of a review, in one list for each type and operation.
-import { useInfiniteQuery } from "@tanstack/react-query";
+import { keepPreviousData, useInfiniteQuery } from "@tanstack/react-query";
 import { ChevronRight, Equal, ListFilter } from "lucide-react";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useRef, useState } from "react";
 import {
+  type Change,
   type Group,
   groupsOf,
   loadGroup,
@@ -27,6 +28,8 @@ import { typeKey, TypeName } from "./summary";
 const OPEN_GROUPS = 6;
 const FIRST_ROWS = 10;
 const PAGE_ROWS = 100;
+/** A list loads up to so many rows by itself, to keep its place or to find the row of a link. */
+const AUTOMATIC_ROWS = 1000;
 
 export interface RowsProps {
   proposal: Proposal;
@@ -93,6 +96,12 @@ export function Fold({
   );
 }
 
+/** The id of an edge is unique only among those between the same node types. */
+function rowKey({ id, before, after }: Change): string {
+  const ends = (after ?? before)?.endpoints;
+  return JSON.stringify([id, ends?.from_type, ends?.to_type]);
+}
+
 function GroupRows({
   range,
   group,
@@ -105,10 +114,20 @@ function GroupRows({
   review?: Review;
 }) {
   const api = useApi();
-  const start: { wanted: number; token?: string } = { wanted: Math.min(first, group.count) };
+  // Another commit starts with as many rows as the last one had.
+  const shown = useRef(first);
+  const start: { wanted: number; token?: string } = { wanted: 0 };
   const read = useInfiniteQuery({
-    queryKey: [api.graph, "group", range.base, range.commit, group, start],
-    queryFn: ({ pageParam: { wanted, token } }) => loadGroup(api, range, group, wanted, token),
+    queryKey: [api.graph, "group", range.base, range.commit, group],
+    queryFn: ({ pageParam: { wanted, token } }) =>
+      loadGroup(
+        api,
+        range,
+        group,
+        wanted || Math.min(shown.current, group.count, AUTOMATIC_ROWS),
+        token,
+      ),
+    placeholderData: keepPreviousData,
     initialPageParam: start,
     getNextPageParam({ token }, pages) {
       const left = group.count - pages.flatMap((page) => page.changes).length;
@@ -118,12 +137,20 @@ function GroupRows({
     staleTime: keepsResult,
     gcTime: 0,
   });
+  const sought = useLocation().get("row");
+  useEffect(() => {
+    const { data = [], hasNextPage, isFetching, isError } = read;
+    shown.current = Math.max(shown.current, data.length);
+    const isMissing =
+      sought && data.length < AUTOMATIC_ROWS && !data.some(({ id }) => id === sought);
+    if (isMissing && hasNextPage && !isFetching && !isError) void read.fetchNextPage();
+  });
   return (
     <Loaded read={read}>
       {(changes) => (
-        <>
-          {changes.map((change, index) => (
-            <DiscussedRow key={index} change={change} review={review} isGrouped />
+        <div aria-busy={read.isPlaceholderData} inert={read.isPlaceholderData}>
+          {changes.map((change) => (
+            <DiscussedRow key={rowKey(change)} change={change} review={review} isGrouped />
           ))}
           {read.hasNextPage && (
             <footer className="bar">
@@ -135,7 +162,7 @@ function GroupRows({
               </button>
             </footer>
           )}
-        </>
+        </div>
       )}
     </Loaded>
   );
@@ -156,6 +183,7 @@ function SchemaChanges({ changes }: { changes: SchemaChange[] }) {
 
 export function Rows({ proposal, review }: RowsProps) {
   const { type, op, groups } = useFilter(proposal);
+  const sought = useLocation().get("row");
   const first = groups.length === 1 ? PAGE_ROWS : FIRST_ROWS;
   const titleOf = (group: Group) => (
     <>
@@ -178,8 +206,11 @@ export function Rows({ proposal, review }: RowsProps) {
         </section>
       )}
       {groups.map((group, index) => (
-        <section className="card group" key={JSON.stringify([type, op, group])}>
-          <Fold startsOpen={index < OPEN_GROUPS} title={titleOf(group)}>
+        <section
+          className="card group"
+          key={JSON.stringify([type, op, typeKey(group), group.op, sought])}
+        >
+          <Fold startsOpen={index < OPEN_GROUPS || !!sought} title={titleOf(group)}>
             <GroupRows range={proposal} group={group} first={first} review={review} />
           </Fold>
         </section>

@@ -3,7 +3,7 @@
 import { History } from "lucide-react";
 import { groupsOf, loadCommit, rowCount } from "../api/changes";
 import type { Proposal } from "../api/review";
-import type { Commit } from "../pages/history";
+import type { Commit } from "../api/log";
 import { Changes } from "../ui/changes";
 import { titleOf } from "../ui/commit_title";
 import { timeOf } from "../ui/format";

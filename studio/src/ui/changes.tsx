@@ -112,21 +112,32 @@ interface RowProps {
   change: Change;
   /** A heading above the row names its type and operation. */
   isGrouped?: boolean;
+  /** A link has led to the row, so it scrolls into view. */
+  isSought?: boolean;
   action?: ReactNode;
   children?: ReactNode;
 }
 
-export function ChangedRow({ change, isGrouped, action, children }: RowProps) {
+export function ChangeName({ change }: { change: Change }) {
+  const { ends } = change.after ?? change.before ?? {};
+  return ends ? <Ends ends={ends} /> : <NodeName node={nodeOf(change)} />;
+}
+
+function scrollTo(element: HTMLElement | null) {
+  element?.scrollIntoView({ block: "center" });
+}
+
+export function ChangedRow({ change, isGrouped, isSought, action, children }: RowProps) {
   useCaptions();
   const { type, id, op, before, after } = change;
-  const { ends, properties = {} } = after ?? before ?? {};
+  const { properties = {} } = after ?? before ?? {};
   return (
-    <article className="change">
+    <article className="change" aria-current={isSought} ref={isSought ? scrollTo : undefined}>
       <header className="row">
         {!isGrouped && <Badge state={op} />}
         {!isGrouped && <span className="muted">{type.name}</span>}
         <strong className="grow" title={id}>
-          {ends ? <Ends ends={ends} /> : <NodeName node={nodeOf(change)} />}
+          <ChangeName change={change} />
         </strong>
         {action}
       </header>

@@ -13,6 +13,11 @@ export function sentence(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
+/** Adds a full stop unless the text has its own ending. */
+export function wholeSentence(text: string): string {
+  return sentence(text).replace(/(?<![.?!…])$/, ".");
+}
+
 /** Turns "dead_letter" into "Dead letter". */
 export function heading(name: string): string {
   return sentence(name.replaceAll("_", " "));

@@ -3,10 +3,15 @@
 import { useSyncExternalStore } from "react";
 
 const REVISION_KEYS = ["at", "commit"] as const;
-const REVIEW_KEYS = ["request", "source", "into", "state", "view", "type", "op"] as const;
+const REVIEW_KEYS = ["request", "source", "into", "state", "view", "type", "op", "row"] as const;
+const SEARCH_KEYS = ["q", "in", "options", "hit"] as const;
 const RETURN_KEY = "braid-return";
 
-type Key = "page" | "graph" | "branch" | (typeof REVISION_KEYS | typeof REVIEW_KEYS)[number];
+type Key =
+  | "page"
+  | "graph"
+  | "branch"
+  | (typeof REVISION_KEYS | typeof REVIEW_KEYS | typeof SEARCH_KEYS)[number];
 type Changes = Partial<Record<Key, string>>;
 
 function subscribe(notify: () => void) {
@@ -23,7 +28,8 @@ export function linkTo(changes: Changes): string {
   const place = new URLSearchParams(location.hash.slice(1));
   const { page, graph, branch } = changes;
   if (graph || branch) for (const key of REVISION_KEYS) place.delete(key);
-  if (page || graph || branch) for (const key of REVIEW_KEYS) place.delete(key);
+  if (page || graph || branch)
+    for (const key of [...REVIEW_KEYS, ...SEARCH_KEYS]) place.delete(key);
   for (const [key, value] of Object.entries(changes)) {
     if (value) place.set(key, value);
     else place.delete(key);

@@ -4,7 +4,7 @@ import type { UseQueryResult } from "@tanstack/react-query";
 import { CircleAlert, LoaderCircle, Lock, type LucideIcon, TriangleAlert } from "lucide-react";
 import { Component, type ReactNode } from "react";
 import { errorBody } from "../api/client";
-import { counted, sentence } from "./format";
+import { counted, sentence, wholeSentence } from "./format";
 
 export function Empty({
   icon: Icon,
@@ -54,7 +54,7 @@ export function Failure({
           </p>
         )}
         {commits > 0 && <p>The graph keeps {counted(commits, "commit")} from before this error.</p>}
-        {details?.remedy && <p>{sentence(details.remedy)}.</p>}
+        {details?.remedy && <p>{wholeSentence(details.remedy)}</p>}
       </div>
     </div>
   );
@@ -85,7 +85,7 @@ export function Loaded<T>({
   if (read.error && errorBody(read.error).code === "denied") {
     return (
       <Empty icon={Lock} title="You do not have access">
-        <p>{sentence(read.error.message)}.</p>
+        <p>{wholeSentence(read.error.message)}</p>
       </Empty>
     );
   }

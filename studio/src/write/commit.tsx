@@ -3,7 +3,7 @@
 import { GitPullRequest, ShieldCheck } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { errorBody, type GraphApi } from "../api/client";
-import { useApi, useRead, useWrite } from "../api/context";
+import { newBranchName, useApi, useWrite, useWriteRights } from "../api/context";
 import type { Total } from "../api/transaction";
 import { counted, shorten } from "../ui/format";
 import { navigate } from "../ui/location";
@@ -23,22 +23,24 @@ export function useCommit(title: string, onDone?: () => void) {
   const [message, setMessage] = useState("");
   const [isWritten, setWritten] = useState(false);
   const isProposal = api.branch !== selected.branch;
-  const save = useWrite(async (_, { write }: { write: Write; branch: string }, key) => {
-    const text = message.trim() || title;
-    if (!isWritten) await write(text, key);
-    setWritten(true);
-    if (!isProposal) return onDone?.();
-    const fields = {
-      source: api.branch,
-      into: selected.branch,
-      title: shorten(text, TITLE_LENGTH),
-    };
-    const { request } = (await api.post("commands/request/open", fields, {
-      key: `${key}-request`,
-    })) as { request: number };
-    onDone?.();
-    navigate({ page: "review", request: String(request) });
-  });
+  const save = useWrite(
+    async (_, { write }: { write: Write; branch: string; content: unknown }, key) => {
+      const text = message.trim() || title;
+      if (!isWritten) await write(text, key);
+      setWritten(true);
+      if (!isProposal) return onDone?.();
+      const fields = {
+        source: api.branch,
+        into: selected.branch,
+        title: shorten(text, TITLE_LENGTH),
+      };
+      const { request } = (await api.post("commands/request/open", fields, {
+        key: `${key}-request`,
+      })) as { request: number };
+      onDone?.();
+      navigate({ page: "review", request: String(request) });
+    },
+  );
   const proposal = isWritten ? "Open the request" : "Commit and open a request";
   return {
     api,
@@ -49,7 +51,9 @@ export function useCommit(title: string, onDone?: () => void) {
     isWritten,
     save,
     action: isProposal ? proposal : `Commit to ${api.branch}`,
-    submit: (write: Write) => save.mutate({ write, branch: api.branch }),
+    /** A retry keeps its idempotency key as long as `content` stays the same. */
+    submit: (write: Write, content?: unknown) =>
+      save.mutate({ write, branch: api.branch, content }),
     moveTo(branch: GraphApi) {
       save.reset();
       setApi(branch);
@@ -68,10 +72,6 @@ export function MessageInput({ commit }: { commit: Commit }) {
       onChange={(event) => commit.setMessage(event.target.value)}
     />
   );
-}
-
-function newBranchName(): string {
-  return `change-${Date.now().toString(36)}`;
 }
 
 function Propose({ commit, reason }: { commit: Commit; reason: string }) {
@@ -123,23 +123,11 @@ export function CommitStatus({
   children?: ReactNode;
 }) {
   const { branch } = useApi();
-  const actions =
-    useRead(
-      ["access to a new branch"],
-      (api) =>
-        api.get("access", { branch, target_branch: newBranchName() }) as Promise<{
-          actions: string[];
-        }>,
-    ).data?.actions ?? [];
+  const { mayChange, mayBranch } = useWriteRights();
   const { code, details } = errorBody(error);
   if (details?.reason === "protected" && details.branch === commit.api.branch)
     return <Propose commit={commit} reason={`The branch ${branch} is protected`} />;
-  if (
-    code === "denied" &&
-    !commit.isProposal &&
-    !actions.includes("change") &&
-    actions.includes("branch_create")
-  )
+  if (code === "denied" && !commit.isProposal && !mayChange && mayBranch)
     return <Propose commit={commit} reason={`You may not change ${branch}`} />;
   if (children && ["read_set_changed", "stale_version"].includes(code ?? ""))
     return (

@@ -3,7 +3,7 @@
 import { BraidError } from "braid-client";
 import { CircleCheck, EyeOff } from "lucide-react";
 import { useEffect, useState } from "react";
-import { addTypes, type NamedNode, nodeOf, type Page } from "../api/changes";
+import { addTypes, type Page, withNodes } from "../api/changes";
 import { type Body, errorBody, type GraphApi, type Table } from "../api/client";
 import type { Schema } from "../api/schema";
 import { type Total, Transaction } from "../api/transaction";
@@ -11,7 +11,7 @@ import { Results } from "../graph/results";
 import { Changes } from "../ui/changes";
 import { describeTotals } from "../ui/commit_title";
 import { Form } from "../ui/controls";
-import { sentence, shorten } from "../ui/format";
+import { sentence, shorten, wholeSentence } from "../ui/format";
 import { Empty, Failure, Loading, Warnings } from "../ui/states";
 import { type Commit, CommitStatus, MessageInput, Totals, useCommit } from "./commit";
 
@@ -71,27 +71,6 @@ function usePreview(api: GraphApi, statement: Statement, attempt: number): Previ
   return preview;
 }
 
-/** Adds the nodes of the edges, for captions. Reading them in the transaction would add conflicts. */
-async function withNodes(api: GraphApi, schema: Schema, page: Page): Promise<Page> {
-  const ids = page.changes.flatMap(({ type, before, after }) => {
-    const ends = (after ?? before)?.endpoints;
-    if (!ends) return [];
-    if (!schema.isTyped) return [ends.from, ends.to];
-    const [from, to] = schema.edges.find(({ name }) => name === type.name)?.pairs[0] ?? [];
-    ends.from_type ??= from;
-    ends.to_type ??= to;
-    return [`${ends.from_type}:${ends.from}`, `${ends.to_type}:${ends.to}`];
-  });
-  if (ids.length === 0) return page;
-  const { rows } = await api.cypher<NamedNode>(
-    `MATCH (n) WHERE elementId(n) IN $ids
-     RETURN coalesce(labels(n)[0], '') AS type, id(n) AS id, properties(n) AS properties`,
-    { ids },
-  );
-  const changed = page.changes.filter(({ kind }) => kind === "node").map(nodeOf);
-  return { ...page, nodes: [...changed, ...rows] };
-}
-
 function StagedRows({
   staged: { transaction, totals },
   commit,
@@ -127,7 +106,7 @@ function StagedRows({
 function Obstacle({ reason, branch }: { reason: string; branch: string }) {
   return (
     <Empty icon={EyeOff} title="This statement cannot be previewed">
-      <p>{sentence(reason)}.</p>
+      <p>{wholeSentence(reason)}</p>
       <p>Run it on {branch} anyway?</p>
     </Empty>
   );
@@ -174,7 +153,7 @@ function Finished({
         <Totals totals={totals} />
       </div>
       <Warnings warnings={warnings} />
-      {rows.length > 0 && <Results table={{ columns, rows }} schema={schema} />}
+      {rows.length > 0 && <Results table={{ columns, rows }} schema={schema} isFixed />}
     </>
   );
 }

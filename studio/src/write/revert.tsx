@@ -1,30 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows what the revert of a commit would do, and commits it or opens a request for it.
 import { GitPullRequest, TriangleAlert } from "lucide-react";
-import { loadCommit } from "../api/changes";
+import { type Change, groupsOf, rowCount, type RowState, typeOf, withNodes } from "../api/changes";
 import { errorBody, type GraphApi } from "../api/client";
 import { useRead, useWrite } from "../api/context";
+import { member, type Row } from "../api/json";
 import type { Conflict } from "../api/merge";
+import { protectionOf } from "../api/review";
+import { loadSchema } from "../api/schema";
 import type { Total } from "../api/transaction";
+import { plain } from "../api/typed";
 import { Changes } from "../ui/changes";
 import { Dialog } from "../ui/controls";
-import { counted, shorten } from "../ui/format";
+import { counted, shorten, wholeSentence } from "../ui/format";
 import { navigate } from "../ui/location";
-import { Failure } from "../ui/states";
+import { Failure, Loading } from "../ui/states";
 import { CommitStatus, MessageInput, Totals, useCommit } from "./commit";
 
 const CONFLICTS_SHOWN = 5;
-const OPPOSITES: Record<string, string> = {
-  insert: "delete",
-  delete: "insert",
-  add: "drop",
-  drop: "add",
-  relax: "tighten",
-  tighten: "relax",
-};
+const OPERATIONS = { inserted: "insert", updated: "update", deleted: "delete" } as const;
 const NOTHING_TO_REVERT = "the branch no longer has these changes, so there is nothing to revert";
 
+/** Its values are typed JSON. */
+interface PlannedRow {
+  change: keyof typeof OPERATIONS;
+  type?: string;
+  edge?: string;
+  id: string;
+  from?: string;
+  to?: string;
+  from_type?: string;
+  to_type?: string;
+  before_from?: string;
+  before_to?: string;
+  labels?: string[];
+  before_labels?: string[];
+  before: Row | null;
+  after: Row | null;
+  changed: string[];
+}
+
 interface Plan {
+  outcome: string;
+  changed_rows?: PlannedRow[];
   changes: Total[];
   schema: { change: string; type?: string; edge?: string; property?: string | null }[];
   conflicts: Conflict[];
@@ -34,7 +52,7 @@ interface Plan {
 
 async function planRevert(api: GraphApi, id: string) {
   try {
-    const fields = { commit: id, branch: api.branch, dry_run: true };
+    const fields = { commit: id, branch: api.branch, dry_run: true, typed_values: true };
     return (await api.post("commands/revert", fields)) as Plan;
   } catch (error) {
     const { code, result } = errorBody(error);
@@ -43,30 +61,50 @@ async function planRevert(api: GraphApi, id: string) {
   }
 }
 
-async function isProtected(api: GraphApi) {
-  const { rows } = (await api.post("commands/branch/protections", {})) as {
-    rows: { branch: string }[];
+function changeOf(row: PlannedRow): Change {
+  const { from, to, from_type, to_type, labels, changed } = row;
+  const stateOf = (values: Row | null, isBefore: boolean): RowState | undefined => {
+    if (!values) return undefined;
+    const ends = isBefore ? [row.before_from ?? from, row.before_to ?? to] : [from, to];
+    return {
+      properties: plain(values) as Row,
+      typed: changed.map((name) => member(values, name)),
+      labels: isBefore ? (row.before_labels ?? labels) : labels,
+      endpoints:
+        from === undefined
+          ? undefined
+          : { from: ends[0] ?? "", to: ends[1] ?? "", from_type, to_type },
+    };
   };
-  return rows.some(({ branch }) => branch === api.branch);
+  const { kind, type } = typeOf(row);
+  return {
+    kind,
+    type: { name: type },
+    id: row.id,
+    op: OPERATIONS[row.change],
+    changed,
+    before: stateOf(row.before, true),
+    after: stateOf(row.after, false),
+  };
 }
 
-async function inverseOf(api: GraphApi, id: string, range: { limit: number; page_token?: string }) {
-  const page = await loadCommit(api, id, range);
-  return {
-    ...page,
-    changes: page.changes.map((row) => ({
-      ...row,
-      op: OPPOSITES[row.op] ?? row.op,
-      before: row.after,
-      after: row.before,
-      changed: row.changed?.map((name, index) => row.changed_before?.[index] || name),
-      changed_before: row.changed,
-    })),
-    schema_changes: page.schema_changes?.map((one) => ({
-      ...one,
-      change: OPPOSITES[one.change] ?? one.change,
-    })),
-  };
+function PlannedRows({ plan, version }: { plan: Plan; version: number }) {
+  const changes = (plan.changed_rows ?? []).map(changeOf);
+  const total = rowCount(groupsOf(plan.changes));
+  if (total === 0) return null;
+  const load = async (api: GraphApi) => withNodes(api, await loadSchema(api), { changes });
+  return (
+    <>
+      {changes.length > 0 && (
+        <div className="card excerpt">
+          <Changes cacheKey={["revert", version]} load={load} />
+        </div>
+      )}
+      {changes.length < total && (
+        <p className="muted">{counted(total - changes.length, "further row")} cannot be listed.</p>
+      )}
+    </>
+  );
 }
 
 function Conflicts({ conflicts }: { conflicts: Conflict[] }) {
@@ -77,9 +115,15 @@ function Conflicts({ conflicts }: { conflicts: Conflict[] }) {
         <strong>
           Later commits changed the same data, so nothing was reverted. Revert them first.
         </strong>
-        {conflicts.slice(0, CONFLICTS_SHOWN).map(({ conflict, type, edge, id, property }) => (
-          <p key={conflict}>{[type ?? edge, id, property].filter(Boolean).join(" · ")}</p>
-        ))}
+        {conflicts
+          .slice(0, CONFLICTS_SHOWN)
+          .map(({ conflict, subject, type, edge, id, property }) => (
+            <p key={conflict}>
+              {[...(subject ? [subject] : [type ?? edge, id]), property]
+                .filter(Boolean)
+                .join(" · ")}
+            </p>
+          ))}
         {conflicts.length > CONFLICTS_SHOWN && <p>and {conflicts.length - CONFLICTS_SHOWN} more</p>}
       </div>
     </div>
@@ -121,8 +165,10 @@ export function RevertDialog({
 }) {
   const commit = useCommit(`Revert "${shorten(title, 60)}"`, onClose);
   const { api, save } = commit;
-  const plan = useRead(["revert plan", id], (selected) => planRevert(selected, id));
-  const protection = useRead(["is protected"], isProtected);
+  const plan = useRead(["revert plan", id], (selected) => planRevert(selected, id), { gcTime: 0 });
+  const protection = useRead(["own protection"], (selected) =>
+    protectionOf(selected, selected.branch),
+  );
   const write = async (purpose: string, key: string) => {
     const fields = { commit: id, branch: api.branch, purpose };
     const done = (await api.post("commands/revert", fields, { key })) as { commit?: string | null };
@@ -136,15 +182,16 @@ export function RevertDialog({
     navigate({ page: "review", request: String(done.request) });
   });
   // A policy may allow only certain names for new branches. CommitStatus then asks for one.
-  const opensRequest = protection.data === true && errorBody(propose.error).code !== "denied";
+  const opensRequest = !!protection.data && errorBody(propose.error).code !== "denied";
   const failed = errorBody(opensRequest ? propose.error : save.error).result as Plan | undefined;
   const conflicts = (failed ?? plan.data)?.conflicts ?? [];
+  const isEmpty = plan.data?.outcome === "already_up_to_date";
   const isBusy = save.isPending || propose.isPending || plan.isPending || protection.isPending;
   return (
     <Dialog
       title={commit.title}
       action={opensRequest ? "Open a request" : commit.action}
-      disabled={isBusy || !plan.data || conflicts.length > 0}
+      disabled={isBusy || !plan.data || isEmpty || conflicts.length > 0}
       onSubmit={() =>
         opensRequest ? propose.mutate(commit.message.trim() || commit.title) : commit.submit(write)
       }
@@ -155,9 +202,9 @@ export function RevertDialog({
         history and later commits are kept.
       </p>
       {plan.data && <Consequences plan={plan.data} />}
-      <div className="card excerpt">
-        <Changes cacheKey={["revert", id]} load={(_, page) => inverseOf(api, id, page)} />
-      </div>
+      {plan.isPending && <Loading />}
+      {plan.data && <PlannedRows plan={plan.data} version={plan.dataUpdatedAt} />}
+      {isEmpty && <p className="notice warning">{wholeSentence(NOTHING_TO_REVERT)}</p>}
       <Failure error={plan.error} />
       <MessageInput commit={commit} />
       {conflicts.length > 0 && <Conflicts conflicts={conflicts} />}
