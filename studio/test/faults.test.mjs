@@ -188,23 +188,25 @@ async function tableAndFileShowTheEdit() {
 }
 
 async function formKeepsTypes() {
-  for (const schema of [undefined, "node Spot { name: String @key  extra: Json?  at: Json? }"]) {
+  for (const schema of ["node Spot { name: String @key  extra: Json? }", undefined]) {
     await start(
       schema ? "typed" : "open",
-      () => mutate("CREATE (:Spot {name: 'Pier', extra: [1.0, 2], at: point({x: 1, y: 2})})"),
+      () => mutate("CREATE (:Spot {name: 'Pier', extra: [1.0, 2]})"),
       schema,
     );
     await edit("MATCH (n:Spot) RETURN n", "Pier");
     assert.equal(await field("extra").inputValue(), "[1.0,2]");
     await field("extra").fill("[1.0,3]");
-    await field("at").fill((await field("at").inputValue()).replace("(1 2)", "(5 6)"));
-    await checkpoint(`form-${graph}`);
     await submit("Commit to main");
     assert.match(exported(), /\[1\.0, ?3\]/);
-    assert.deepEqual(rows("query GRAPH -e", "MATCH (n:Spot) RETURN toInteger(n.at.x) AS x"), [
-      { x: 5 },
-    ]);
   }
+  // Only a schemaless graph stores points.
+  mutate("MATCH (n:Spot) SET n.at = point({x: 1, y: 2})");
+  await click("Edit");
+  await field("at").fill((await field("at").inputValue()).replace("(1 2)", "(5 6)"));
+  await checkpoint("form");
+  await submit("Commit to main");
+  assert.deepEqual(rows("query GRAPH -e", "MATCH (n:Spot) RETURN n.at.x AS x"), [{ x: 5 }]);
 }
 
 async function workShowsExpiryAndDependants() {

@@ -338,6 +338,7 @@ async function mergeSchemalessWithoutRequest() {
 async function joinAndDiscard() {
   harness.braid("init team --schemaless");
   mutate("team", "CREATE CONSTRAINT FOR (p:Person) REQUIRE p.name IS UNIQUE");
+  mutate("team", "CREATE CONSTRAINT FOR (n:Note) REQUIRE n.reads MERGES BY SUM");
   mutate("team", "CREATE (:Note {title: 'Plan', state: 'new', reads: 1})");
   harness.braid("branch create team draft");
   const finding = `MATCH (n:Note) SET n.reads = n.reads + 1
@@ -350,7 +351,7 @@ async function joinAndDiscard() {
   await see("1 conflict");
   await page.getByRole("link", { name: /Findings.*4 changed rows/ }).click();
   await see("Clears 1 value of Note.state");
-  await page.getByText(/Both branches set Note.reads to the same number/).waitFor();
+  await see("The rule sum combines 1 value of Note.reads");
   await page.getByText("Updates by property").click();
   await tab("Conflicts");
   await see('Deletes (:Person {name: "Ann"}) with 1 edge');

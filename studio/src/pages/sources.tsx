@@ -16,21 +16,34 @@ import { Empty, Failure, Loaded } from "../ui/states";
 const COLUMNS = ["name", "type", "key", "rows", "last_refresh"];
 
 /** The search also finds longer names, so it may have to go on beyond its first commit. */
-async function lastRefresh(api: GraphApi, name: string) {
+async function lastLoad(api: GraphApi, name: string, isFile = false) {
+  const isNamed = (one: string) => one === name || (isFile && one.endsWith(`/${name}`));
   for (let limit = 1; ; limit *= 20) {
     const commits = await readLog(api, { by_source: name, all_parents: true, limit });
-    const found = commits.find(({ sources }) => sources.includes(name));
+    const found = commits.find(({ sources }) => sources.some(isNamed));
     if (found || commits.length < limit) return found ?? null;
   }
 }
 
-function LastRefresh({ name }: { name: string }) {
-  const { data, error } = useRead(["last refresh", name], (api) => lastRefresh(api, name));
-  if (data === null) return <span className="muted">Not in the history</span>;
+/** The log has the location instead of the name for a first load that was given no name. */
+function LastRefresh({ name, files }: { name: string; files: string }) {
+  const fileName = files.replace(/.*\//, "");
+  const { data, error } = useRead(
+    ["last refresh", name, files],
+    async (api) => (await lastLoad(api, name)) ?? (files ? lastLoad(api, fileName, true) : null),
+  );
+  if (data === null) return <span className="muted">Unknown</span>;
   if (!data) return <Failure error={error} />;
   return (
     <div className="byline">
-      <a href={linkTo({ page: "history", in: "source", q: name, commit: data.commit })}>
+      <a
+        href={linkTo({
+          page: "history",
+          in: "source",
+          q: data.sources.includes(name) ? name : fileName,
+          commit: data.commit,
+        })}
+      >
         {timeOf(data.committed)}
       </a>
       <p className="muted small">
@@ -57,7 +70,8 @@ function Proposals() {
 }
 
 function cell(column: string, row: Row) {
-  if (column === "last_refresh") return <LastRefresh name={textOf(row.name)} />;
+  if (column === "last_refresh")
+    return <LastRefresh name={textOf(row.name)} files={textOf(row.files ?? "")} />;
   if (column === "rows") return (row.rows as number).toLocaleString("en");
   if (column !== "name")
     return row[column] === null ? <span className="muted">None</span> : undefined;
