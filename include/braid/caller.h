@@ -189,6 +189,9 @@ struct Caller {
   std::shared_ptr<write::Rehearsal> rehearsal = {};
   /// Called before a write waits for the claims of a transaction, on the thread that waits.
   std::function<void()> on_wait = {};
+  /// The branch of its requests that name none, if that is not main. A write of only domain data
+  /// may name it.
+  std::string home_branch = {};
 };
 
 }  // namespace braid

@@ -95,6 +95,7 @@ std::string taken_back_text(std::string_view side, const std::vector<std::string
 const char* when_rule_fits(const MergeConflict& conflict) {
   const std::string& statement = conflict.suggested_rule;
   if (statement.ends_with("SUM")) return "this is a counter";
+  if (statement.ends_with("EDITS")) return "the sentences of both sides should stay";
   if (statement.ends_with("UNION")) return "this list is a set";
   return statement.ends_with("LEAST") ? "the earlier time should win" : "the later time should win";
 }

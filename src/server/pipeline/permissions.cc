@@ -32,6 +32,7 @@ Status Permissions::check_home(const ActionRequest& request) const {
     case kBranchDelete:
     case kBranchMerge:
     case kSchemaApply: written = request.target_branch; break;
+    case kTagManage:
     case kReclaim:
     case kAdmin:
     case kConfigManage: break;

@@ -75,6 +75,7 @@ Result<bool> may_still_review(const Permissions& permissions,
 
 void watch_reviewers(Caller& caller, const std::shared_ptr<const Permissions>& permissions,
                      identity::Authenticator* authenticator) {
+  caller.home_branch = permissions->who.branch;
   caller.describe_identity = [permissions] { return stored_identity(*permissions); };
   if (!permissions->rules) return;
   caller.may_review = [permissions, authenticator](std::string_view actor, std::string_view stored,

@@ -140,7 +140,7 @@ Result<MaybeRow> IdentityJoins::heir_of_key(Side side, const MergedTable& table,
   return heir;
 }
 
-// A writer under row rules could not have found a row that was written under other rules.
+// A join of rows that were written under different rules would show one writer the other's values.
 Result<bool> IdentityJoins::is_kept_apart(Side side, const MergedTable& table,
                                           const table::RowImage& own,
                                           const table::RowImage& other) const {
@@ -155,11 +155,12 @@ Result<bool> IdentityJoins::is_kept_apart(Side side, const MergedTable& table,
          {std::uint64_t{0}, sides_.hash_of(each == side ? own.id : other.id)}) {
       BRAID_ASSIGN(const auto marks,
                    sides_.reach(each).marks(table::MarkKind::kRuled, stored, hash));
-      // A mark for any row may be that of the new row, and need not be that of the other.
-      if (each == side || hash != 0) rules[each].merge(table::ruled_items_in(marks));
+      // A mark for any row does not tell under which rules the other row was written.
+      if (each != side && hash == 0 && !marks.empty()) return true;
+      rules[each].merge(table::ruled_items_in(marks));
     }
   }
-  return !rules[side].empty() && rules[side] != rules[opposite(side)];
+  return rules[side] != rules[opposite(side)];
 }
 
 // A row that joins the successor of its key takes the key of that one.

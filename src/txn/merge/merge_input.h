@@ -79,6 +79,8 @@ struct RowFacts {
   bool is_ruled_by_both = false;
   /// Both sides have applied or reverted the same commit's change of a number.
   bool repeats_a_commit = false;
+  /// On each side the row has taken the place of another, which may be the same one.
+  bool has_absorbed_twice = false;
   /// For each side, the table::confirmed_item() of each property that it set with a later time.
   Sides<std::string> confirmed = {};
   /// For each side, whether it is unknown what it set.

@@ -33,6 +33,8 @@ class FactFinder {
     if (has_additive_rule(type)) {
       BRAID_ASSIGN(wants_replays_, either_may_have(MarkKind::kReplayed));
       wants_replays_ = wants_replays_ || sides_.history.replay.has_value();
+      BRAID_ASSIGN(wants_absorptions_, either_may_have(MarkKind::kAbsorbed));
+      wants_absorptions_ = wants_absorptions_ && sides_.history.is_merge() && is_shared(table_);
     }
     if (type.is_schemaless && !table_.type().is_edge) {
       BRAID_ASSIGN(wants_ruled_, either_may_have(MarkKind::kRuled));
@@ -54,8 +56,9 @@ class FactFinder {
       find_times(type);
     }
     BRAID_ASSIGN(wants_deletions_, sides_.may_both_have_deleted(table_));
-    return wants_uses_ || wants_replays_ || wants_ruled_ || wants_confirmed_ || wants_deletions_ ||
-           wants_rewritten_[kOurs] || wants_rewritten_[kTheirs] || lacks_marks_ != Sides<bool>{};
+    return wants_uses_ || wants_replays_ || wants_absorptions_ || wants_ruled_ ||
+           wants_confirmed_ || wants_deletions_ || wants_rewritten_[kOurs] ||
+           wants_rewritten_[kTheirs] || lacks_marks_ != Sides<bool>{};
   }
 
   Result<RowFacts> facts_of(const std::string& id) const {
@@ -65,6 +68,12 @@ class FactFinder {
     }
     if (wants_ruled_) {
       BRAID_ASSIGN(facts.is_ruled_by_both, have_both_ruled(id));
+    }
+    facts.has_absorbed_twice = wants_absorptions_;
+    for (const Side side : {kOurs, kTheirs}) {
+      if (!facts.has_absorbed_twice) break;
+      BRAID_ASSIGN(const auto marks, sides_.marks(MarkKind::kAbsorbed, table_, side, id));
+      facts.has_absorbed_twice = !marks.empty();
     }
     if (wants_replays_) {
       BRAID_ASSIGN(facts.repeats_a_commit,
@@ -86,8 +95,8 @@ class FactFinder {
 
   /// False if only footprints can give the row facts, and they do not.
   bool may_have_facts(const std::string& id) const {
-    if (wants_replays_ || wants_ruled_ || wants_confirmed_ || wants_deletions_ ||
-        wants_rewritten_ != Sides<bool>{} || lacks_marks_ != Sides<bool>{})
+    if (wants_replays_ || wants_absorptions_ || wants_ruled_ || wants_confirmed_ ||
+        wants_deletions_ || wants_rewritten_ != Sides<bool>{} || lacks_marks_ != Sides<bool>{})
       return true;
     RowFacts facts;
     add_uses(id, facts);
@@ -274,6 +283,7 @@ class FactFinder {
   bool wants_deletions_ = false;
   bool wants_confirmed_ = false;
   bool wants_replays_ = false;
+  bool wants_absorptions_ = false;
   bool wants_ruled_ = false;
   Sides<bool> wants_rewritten_ = {};
   Sides<bool> lacks_marks_ = {};

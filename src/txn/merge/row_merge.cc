@@ -179,6 +179,8 @@ class RowMerger {
       return fmt::format("the {} would count one commit twice, because it was picked or reverted",
                          rules_for(cell).contains(schema::MergeRule::sum) ? "sum" : "list");
     }
+    if (facts_ != nullptr && facts_->has_absorbed_twice && adds_changes(cell))
+      return "each side has merged a row into this one, so the rule could count one row twice";
     if (is_computed_by_both(cell))
       return "both sides computed the value from its earlier one, so it has the work of only one";
     if (combine(cell, merged)) return std::nullopt;

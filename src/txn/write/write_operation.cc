@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "braid/caller.h"
 #include "storage/schema/evolution.h"
 #include "storage/table/effects.h"
 #include "storage/table/piece_writer.h"
@@ -114,7 +115,10 @@ Status check_without_branch(std::span<const DomainRequest> operations,
   if (operations.empty()) {
     return Error(ErrorCode::bad_request, "the transaction has no operation and no mutation");
   }
-  if (options.branch != manifest::kMainBranch || options.if_commit) {
+  const bool is_default = options.branch == manifest::kMainBranch ||
+                          (options.caller != nullptr && !options.branch.empty() &&
+                           options.branch == options.caller->home_branch);
+  if (!is_default || options.if_commit) {
     return Error(ErrorCode::bad_request,
                  "domain data is shared by all branches; a branch or head commit can be given only "
                  "with a graph mutation")

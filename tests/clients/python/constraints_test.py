@@ -135,7 +135,9 @@ class History:
         choices = ["v"] if demand in TYPES else ["x", "y", "v" if demand == "NOT NULL" else "xy"]
         rule = Rule(self.random.choice("AABR"), tuple(self.random.choice(choices)), demand)
         condition, code = self.random.choice(["", "IF NOT EXISTS"]), None
-        if name in after.rules or rule in after.rules.values():
+        is_known = name in after.rules or rule in after.rules.values()
+        is_idle = is_known and condition
+        if is_known:
             code = None if condition else "already_exists"
         elif any(other.family == rule.family for other in after.rules.values()):
             code = "already_exists"
@@ -144,7 +146,7 @@ class History:
         members = ", ".join(f"n.{member}" for member in rule.properties)
         self.mutate(branch, actor, f"CREATE CONSTRAINT {name} {condition} FOR "
                     f"{PATTERNS[rule.label]} REQUIRE ({members}) IS {demand}", after,
-                    code="denied" if actor == "guest" else code)
+                    code="denied" if actor == "guest" and not is_idle else code)
 
     def drop(self, branch, _actor, after):
         name = f"c{self.random.randrange(5)}"

@@ -226,24 +226,20 @@ class MovedEdges(BranchesCase):
                 self.assertEqual(self.rows("MATCH (a:P)-->() RETURN a.n, count(*)", graph),
                                  [(1, edges)])
 
-    def test_a_move_conflicts_with_a_deletion_and_merges_with_an_update(self):
+    def test_a_deletion_and_an_update_follow_a_move(self):
         self.prepare(1)
-        error = self.fails(braid.MergeConflictsError, self.land, "MATCH ()-[r]->() DELETE r", JOIN)
-        self.assertEqual([each.kind for each in error.conflicts], ["delete_vs_update"])
+        self.land("MATCH ()-[r]->() DELETE r", JOIN)
+        self.assertEqual(self.size(), (2, 0))
         self.prepare(1)
         self.land("MATCH ()-[r]->() SET r.w = 5", JOIN)
         self.assertEqual(self.rows("MATCH (a)-[r]->() RETURN a.n, r.w"), [(1, 5)])
 
     def test_an_edge_with_a_key_does_not_come_back_under_its_new_id(self):
         cut = "MATCH ()-[r]->() DELETE r"
-        for first, second, winner in ((cut, JOIN, "ours"), (JOIN, cut, "theirs"), (JOIN, JOIN, "")):
+        for first, second, edges in ((cut, JOIN, 0), (JOIN, cut, 0), (JOIN, JOIN, 1)):
             self.start(PAIR, BOTH + "CREATE (b)-[:Keyed]->(:P {n: 0})", schema=TYPED)
-            if winner:
-                self.fails(braid.MergeConflictsError, self.land, first, second)
-                self.graph.merge("two", strategy=winner)
-            else:
-                self.land(first, second)
-            self.assertEqual(self.size(), (2, 0 if winner else 1))
+            self.land(first, second)
+            self.assertEqual(self.size(), (2, edges))
 
     def test_erase_finds_an_edge_whose_id_depends_on_an_expired_endpoint(self):
         self.start(branches=["other"])

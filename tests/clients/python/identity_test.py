@@ -194,6 +194,30 @@ class Successors(IdentityCase):
                 self.assertEqual(found.fetchall(), [("New York", 1)])
             self.assertEqual(self.names(), ["Ann", "New York"])
 
+    def test_an_upsert_of_the_absorbed_key_updates_the_successor_and_keeps_its_key(self):
+        keyed = "node Entity { name: String @key  size: I64? }"
+        for schema in None, TYPED, keyed:
+            self.start(*KEYS[:schema != keyed], CITIES, schema=schema, branches=())
+            self.absorb(self.graph)
+            for size, statement in enumerate((
+                    "MERGE (e:Entity {name: 'NYC'}) SET e.name = 'NYC', e.size = $size",
+                    "UNWIND [{name: 'NYC', size: $size}] AS row "
+                    "MERGE (e:Entity {name: row.name}) SET e += row",
+                    "MERGE (e:Entity {name: 'NYC'}) SET e = {name: 'NYC', size: $size}")):
+                self.graph.execute(statement, {"size": size})
+                self.assertEqual(self.rows("MATCH (e) RETURN e.name, e.size ORDER BY e.name"),
+                                 [("Ann", None), ("New York", size)])
+
+    def test_the_same_absorption_on_two_branches_does_not_count_twice(self):
+        self.start("CREATE CONSTRAINT FOR (e:Entity) REQUIRE e.size MERGES BY SUM",
+                   "CREATE (:Entity {name: 'A', size: 1}), (:Entity {name: 'B', size: 2})")
+        with self.assertRaises(braid.MergeConflictsError) as caught:
+            self.land("MATCH (a {name: 'A'}), (b {name: 'B'}) SET a.size = a.size + b.size "
+                      "WITH a, b CALL apoc.refactor.mergeNodes([a, b], {properties: 'discard'}) "
+                      "YIELD node FINISH")
+        self.assertEqual([(each.ours, each.theirs) for each in caught.exception.conflicts],
+                         [(3, 3)])
+
     def test_an_absorption_counts_only_where_it_is_in_force(self):
         one, _ = self.start(*KEYS, CITIES)
         absorbed = self.absorb(one)

@@ -37,16 +37,16 @@ class Reports(BranchesCase):
                 {row["before"]["name"]: row["after"] for row in rows},
                 {"Old": {"name": "Old", "n": 1}, "Own": None})
 
-    def test_a_list_says_what_blocks_each_request_and_whom_it_needs(self):
+    def test_a_list_says_what_blocks_each_request_and_closing_ends_its_merge(self):
         one, two = self.start("CREATE (:P {n: 0})")
         one.execute("MATCH (p:P) SET p.n = 1")
         two.execute("CREATE (:Q)")
         self.graph.execute("MATCH (p:P) SET p.n = 2")
         self.graph.protect()
-        self.propose(one)
+        self.graph.open_request(one, "Conflicting")
         self.graph.open_request(two, "My own")
         self.assertEqual(self.listed("request list", "blockers", "needs_you"),
-                         [("approvals", False), ("conflicts", True)])
+                         [("approvals", None), ("approvals conflicts", None)])
         with self.assertRaises(braid.MergeConflictsError):
             one.merge("main", strategy="manual")
         self.graph.request(1).close()

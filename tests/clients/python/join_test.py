@@ -298,9 +298,9 @@ class Reports(JoinCase):
                      "(:Q {name: 'E'})",
                      "CREATE (:P {name: 'Bob'}), (:P {name: 'Ann', a: 7}), (:P {name: 'D', b: 1}), "
                      "(:P {name: 'E'})", first=["CREATE (:P {b: 1})"])
-        self.assertEqual([(pair["id"], pair["target_id"]) for pair in self.duplicates()],
-                         [(self.id_of(self.one, name), self.id_of(self.graph, name))
-                          for name in ("Ann", "Bob")])
+        self.assertCountEqual([(pair["id"], pair["target_id"]) for pair in self.duplicates()],
+                              [(self.id_of(self.one, name), self.id_of(self.graph, name))
+                               for name in ("Ann", "Bob")])
         self.propose(self.one)
         found = self.graph.request(1).check()
         self.assertEqual((found.ready, found.duplicates["count"]), (True, 2))

@@ -101,7 +101,7 @@ class DuplicatesInALargeTarget(AdviceCase):
         self.graph.execute(self.ANN)
         for i in range(later_commits):
             self.graph.execute(f"CREATE (:P {{name: 'later {i}', kind: 'person'}})")
-        one.execute(self.ANN + ", (:P {name: '7', kind: 'other'})")
+        one.execute(self.ANN + ", (:P {name: 'Bob', kind: 'person'})")
         found = self.plan().get("duplicates", {"count": 0, "complete": True})
         return found["count"], found["complete"]
 
@@ -109,10 +109,8 @@ class DuplicatesInALargeTarget(AdviceCase):
         for schema in (None, "node P { name: String @index  kind: String @index }"):
             self.assertEqual(self.found(50, schema), (1, True))
 
-    def test_without_an_index_the_search_says_when_it_gives_up(self):
-        schema = "node P { name: String  kind: String }"
-        self.assertEqual(self.found(5, schema), (1, True))
-        self.assertFalse(self.found(50, schema)[1])
+    def test_the_twin_is_found_without_an_index_too(self):
+        self.assertEqual(self.found(50, "node P { name: String  kind: String }"), (1, True))
 
     def test_an_edge_of_a_hub_is_found_from_its_other_end(self):
         [one] = self.start("CREATE (h:Hub) WITH h UNWIND range(1, 6000) AS i "

@@ -191,7 +191,7 @@ class ProtectedBranch(DoubtCase):
         number = self.apply(firms(range(6))).request
         for _ in range(2):
             self.apply(firms(range(2)), key="k")
-        shown = json.dumps(self.graph.command("request show", request=number))
+        shown = json.dumps(self.graph.command("request show", request=number)["doubts"])
         self.assertEqual([shown.count(each) for each in ("4 of 10 rows", "4 of 6 rows")], [1, 1])
         self.assertEqual(len(self.ids()), 10)
 

@@ -470,7 +470,7 @@ class Versions(UndoCase):
         self.assertEqual((self.rows("MATCH (u:User) RETURN properties(u)"), self.size()),
                          ([({"email": "x", "name": "Ann"},)], (2, 0)))
 
-    def test_a_fork_that_followed_an_undone_join_fails_the_revert(self):
+    def test_the_work_of_a_fork_that_followed_an_undone_join_conflicts(self):
         one, _ = self.start(EMAILS)
         self.write("CREATE (:User {email: 'x'})")
         one.execute("CREATE (:User {email: 'x', name: 'Ann'})")
@@ -479,8 +479,11 @@ class Versions(UndoCase):
         merge = self.graph.merge("one").commit
         self.graph.merge("fork")
         head = self.head()
-        self.assertIn("a join", str(self.fails(braid.UnsupportedError, self.graph.revert, merge)))
+        conflicts = self.fails(braid.MergeConflictsError, self.graph.revert, merge).conflicts
+        self.assertIn("age", [each.property for each in conflicts])
         self.assertEqual(self.head(), head)
+        self.graph.revert(merge, strategy="theirs")
+        self.assertEqual(self.rows("MATCH (u:User) RETURN properties(u)"), [({"email": "x"},)])
 
     def test_erased_rows_never_return(self):
         self.start("CREATE (:Person {name: 'Ada'})-[:Knows]->(:Person {name: 'Bob'})",

@@ -114,7 +114,10 @@ class WriteMarks : public testing::TestWithParam<bool> {
   Marks marks_of(const Write& write) {
     const Position before = core_->store().log.tail().last;
     EXPECT_GOOD(write());
-    return marks_after(*core_, before);
+    Marks marks = marks_after(*core_, before);
+    // The tests of declared keys cover the successors of absorbed nodes.
+    std::erase_if(marks, [](const auto& each) { return each.kind == MarkKind::kJoined; });
+    return marks;
   }
   Marks run(const std::string& text, Language language = Language::kCypher) {
     SCOPED_TRACE(text);

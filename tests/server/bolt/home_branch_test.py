@@ -52,7 +52,32 @@ class HomeBranchTest(DriverCase):
                           "CALL braid.branch.create('second')")
         self.post("mutate", {"query": ADD, "branch": "main"}, token="token-news", status=403)
         self.command("branch/protect", name="main", status=403)
+        self.command("tag/create", name="mine", status=403)
         self.assertEqual(self.names(), ["old"])
+
+    def test_domain_data_is_written_without_a_branch(self):
+        self.prepare()
+        self.command("work/submit", queue="q", payload="p", id="first")
+        self.assertEqual(self.command("work/show", "ada", id="first")["payload"], "p")
+
+    def test_rows_of_writers_with_different_row_rules_are_not_joined(self):
+        self.prepare(EVERYTHING | {
+            "row_rules": [{"actors": "*", "type": "Firm", "where": "row.owner = $actor"}],
+            "row_rules_exempt": [{"actor": "ada"}, {"actor": "news"}]})
+        self.post("mutate", {"query": "CREATE CONSTRAINT FOR (f:Firm) REQUIRE f.name MERGES AS KEY"},
+                  token="token-ada")
+        self.command("branch/protect", "ada", name="main", merge_if=["additions"])
+        for name, order in ("A", ["other", "news"]), ("B", ["news", "other"]):
+            for actor, value in ("news", "secret: 1"), ("other", "owner: 'other'"):
+                self.post("mutate", {"query": f"CREATE (:Firm {{name: '{name}', {value}}})"},
+                          token=f"token-{actor}")
+            for actor in order:
+                self.command("request/open", actor, source=f"{actor}/draft", title="t")
+        count = {"query": "MATCH (f:Firm) RETURN count(f) AS n, count(f.secret) AS secrets",
+                 "branch": "main"}
+        self.assertEqual([self.post("query", count, token=f"token-{actor}")["rows"]
+                          for actor in ("other", "ada")],
+                         [[{"n": 2, "secrets": 0}], [{"n": 4, "secrets": 2}]])
 
     def test_the_home_branch_takes_the_merge_of_its_request(self):
         self.prepare()

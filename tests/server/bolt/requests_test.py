@@ -45,7 +45,7 @@ class Requests(DriverCase):
             self.driver.execute_query(f"CALL braid.{call}")
         self.assert_fails(FORBIDDEN, rows, self.agent, "CALL braid.branch.unprotect('main')")
         self.assertEqual(rows(self.agent, "CALL braid.branch.protections()"),
-                         [["main", 2, [], True]])
+                         [["main", 2, [], True, []]])
         [[tag]] = self.driver.execute_query("CALL braid.tag.list()").records
         self.assertEqual((tag["tag"], tag["commit"]), ("v1", head))
         self.assertEqual(scalar(self.agent, "CALL braid.revert('HEAD')")["nodes_deleted"], 1)
@@ -54,7 +54,7 @@ class Requests(DriverCase):
     def test_a_review_from_the_request_to_blame(self) -> None:
         self.braid("branch protect main --check", f"sizes={CHECK}")
         self.assertEqual(rows(self.agent, "CALL braid.branch.protections()"),
-                         [["main", 1, [{"name": "sizes", "query": CHECK}], True]])
+                         [["main", 1, [{"name": "sizes", "query": CHECK}], True, []]])
         self.assert_fails(REFUSED, self.driver.execute_query, "CREATE ()")
         first = self.write(-1)
         self.assertEqual(scalar(self.agent, OPEN), 1)

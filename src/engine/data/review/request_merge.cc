@@ -147,7 +147,8 @@ class Assessor {
     return found;
   }
 
-  /// Assessment::needs_caller. A request that was sent back waits for its author.
+  /// Assessment::needs_caller, for a handle that has a caller. A request that was sent back waits
+  /// for its author.
   Result<bool> needs_caller(const std::vector<std::string>& blockers) const {
     const domain::StoredRequest& request = present_.request;
     const auto has = [&](const char* reason) { return std::ranges::count(blockers, reason) > 0; };
@@ -156,7 +157,7 @@ class Assessor {
           {.action = action, .branch = from, .target_branch = into, .is_probe = true}));
     };
     const bool is_repeated = request.queue == QueueState::kSentBack;
-    if (permit_.caller() != nullptr && permit_.caller()->rows != nullptr) return false;
+    if (permit_.caller()->rows != nullptr) return false;
     if (is_repeated || has("rejected") || has("held")) return false;
     if (blockers.empty()) return may(Action::kBranchMerge, request.source, request.target);
     if (has("conflicts")) return may(Action::kBranchMerge, request.target, request.source);
@@ -283,7 +284,8 @@ Result<std::vector<Assessment>> assess(const Graph& graph, const ListOptions& op
         std::optional<Readiness> found;
         BRAID_TRY(set_part(assessor.readiness({.warns = false}), found));
         if (found) summarise(*found, made);
-        if (found) BRAID_TRY(set_part(assessor.needs_caller(made.blockers), made.needs_caller));
+        if (found && permit.caller() != nullptr)
+          BRAID_TRY(set_part(assessor.needs_caller(made.blockers), made.needs_caller));
       }
       made.request = assessor.take_request();
       Signature& author = made.request.opened;

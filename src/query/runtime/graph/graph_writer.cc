@@ -269,8 +269,22 @@ Status GraphWriter::set_property(Element element, PropertyName& name, Datum valu
   return write_property(element, name, std::move(value));
 }
 
+bool GraphWriter::is_alias(Element node, std::string_view name, const Datum& value) const {
+  const auto found = aliases_.find({node, std::string(name)});
+  return found != aliases_.end() && std::ranges::any_of(found->second, [&](const Datum& each) {
+           return datum::compare(datum::Comparison::equal, each, value).value_or(false);
+         });
+}
+
+Status GraphWriter::add_alias(Element node, const std::string& name, const Datum& value) {
+  if (is_alias(node, name, value)) return Unit{};
+  aliases_[{node, name}].push_back(value);
+  return memory_.grow(kAssignmentBytes + value.total_bytes());
+}
+
 Status GraphWriter::write_property(Element element, PropertyName& name, Datum value) {
   if (element != last_.element || last_.draft->is_deleted) BRAID_TRY(graph_.check_exists(element));
+  if (!aliases_.empty() && is_alias(element, name.text, value)) return Unit{};
   const schema::RecordType& type = graph_.table_of(element).type();
   if (name.type != &type) resolve(name, type);
   if (type.is_schemaless) {

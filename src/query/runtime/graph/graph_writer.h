@@ -4,6 +4,7 @@
 // Layer: runtime. Threads: one.
 #pragma once
 
+#include <map>
 #include <set>
 #include <span>
 #include <string>
@@ -57,6 +58,9 @@ class GraphWriter {
   Status set_property(Element element, PropertyName& name, Datum value);
   /// set_property() for a caller that adds to counts() itself.
   Status write_property(Element element, PropertyName& name, Datum value);
+  /// A MERGE has found the node by this value of an absorbed node's key. The statement then leaves
+  /// the node's own value in place if it assigns that one, as `SET n += row` does.
+  Status add_alias(Element node, const std::string& name, const Datum& value);
   /// Whether removing it counts as a change.
   bool has_property(Element element, std::string_view name);
   Status set_labels(Element node, const std::vector<std::string>& labels, bool are_present);
@@ -77,6 +81,7 @@ class GraphWriter {
   const StatementCounts& counts() const { return counts_; }
 
  private:
+  bool is_alias(Element node, std::string_view name, const Datum& value) const;
   Result<Draft*> change(Element element);
   Result<Element> create(const NewRows& kind);
   void resolve(PropertyName& name, const schema::RecordType& type);
@@ -109,6 +114,7 @@ class GraphWriter {
   table::RowImage key_;
   /// The ids that take_planned_id() has given, with the positions of their tables.
   std::set<std::pair<std::size_t, std::string>> planned_ids_;
+  std::map<std::pair<Element, std::string>, std::vector<Datum>> aliases_;
   std::vector<Hop> hops_;
   std::optional<EdgeReader> all_edges_;
   std::vector<Element> undetached_;

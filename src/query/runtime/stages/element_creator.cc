@@ -102,10 +102,13 @@ Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, 
 }
 
 bool ElementCreator::may_have_successor() {
-  if (element_.is_edge || element_.dynamic_labels || names_.empty() ||
+  if (element_.is_edge || element_.dynamic_labels || !element_.properties ||
       !context_.source.successor_of)
     return false;
-  const auto is_given = [this](const std::string& name) {
+  const Expression& map = *element_.properties;
+  const bool is_constant = map.kind == Expression::Kind::literal && map.value.is(Type::map);
+  const auto is_given = [&](const std::string& name) {
+    if (is_constant) return map.value.find(name) != nullptr;
     return std::ranges::any_of(names_, [&](const auto& each) { return each.first.text == name; });
   };
   for (const schema::NodeType& type : context_.graph.schema().node_types()) {
@@ -120,40 +123,49 @@ bool ElementCreator::may_have_successor() {
   return !keys_.empty();
 }
 
-const Column* ElementCreator::column_of(std::string_view name) const {
-  const auto found =
-      std::ranges::find_if(names_, [&](const auto& each) { return each.first.text == name; });
-  return found == names_.end() ? nullptr : values_[found->second].get();
+Datum::Map ElementCreator::given_values(std::size_t row) const {
+  if (names_.empty()) return element_.properties->value.entries();
+  Datum::Map given;
+  for (const auto& [name, column] : names_) given.emplace_back(name.text, (*values_[column])[row]);
+  return given;
 }
 
-Result<bool> ElementCreator::fits(Element node, std::size_t row, const table::DeclaredKey& key) {
+Result<bool> ElementCreator::fits(Element node, const Datum::Map& given,
+                                  const table::DeclaredKey& key) {
   if (node == kNoElement || context_.graph.changes().is_deleted(node)) return false;
   for (const std::string& label : element_.labels) {
     BRAID_ASSIGN(const bool has_it, context_.graph.has_label(node, label));
     if (!has_it) return false;
   }
-  for (const auto& [name, column] : names_) {
-    if (std::ranges::count(key.properties, name.text) > 0) continue;
-    BRAID_ASSIGN(const Datum own, context_.graph.property(node, name.text));
-    if (!datum::compare(datum::Comparison::equal, own, (*values_[column])[row]).value_or(false))
-      return false;
+  for (const auto& [name, value] : given) {
+    if (std::ranges::count(key.properties, name) > 0) continue;
+    BRAID_ASSIGN(const Datum own, context_.graph.property(node, name));
+    if (!datum::compare(datum::Comparison::equal, own, value).value_or(false)) return false;
   }
   return true;
 }
 
 Result<Element> ElementCreator::successor(std::size_t row) {
+  const Datum::Map given = given_values(row);
+  const auto value_of = [&](const std::string& name) -> const Datum& {
+    return std::ranges::find_if(given, [&](const auto& each) { return each.first == name; })
+        ->second;
+  };
   for (const auto& [nodes, key] : keys_) {
     std::vector<Value> values;
     for (const std::string& name : key.properties) {
-      BRAID_ASSIGN(values.emplace_back(), context_.graph.to_value((*column_of(name))[row]));
+      BRAID_ASSIGN(values.emplace_back(), context_.graph.to_value(value_of(name)));
     }
     BRAID_ASSIGN(const auto id,
                  context_.source.successor_of(
                      nodes, table::alias_hash(context_.request.hash_salt, key, values)));
     if (!id) continue;
     BRAID_ASSIGN(const Element node, context_.graph.table(nodes).find(*id));
-    BRAID_ASSIGN(const bool is_match, fits(node, row, key));
-    if (is_match) return node;
+    BRAID_ASSIGN(const bool is_match, fits(node, given, key));
+    if (!is_match) continue;
+    for (const std::string& name : key.properties)
+      BRAID_TRY(context_.writer->add_alias(node, name, value_of(name)));
+    return node;
   }
   return kNoElement;
 }

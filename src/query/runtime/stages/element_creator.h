@@ -36,9 +36,9 @@ class ElementCreator {
  private:
   Result<Element> write(std::size_t row, Element source, Element target);
   Result<Element> add_row(GraphWriter::NewRows& kind, Element source, Element target);
-  /// Null unless the pattern has the property.
-  const Column* column_of(std::string_view name) const;
-  Result<bool> fits(Element node, std::size_t row, const table::DeclaredKey& key);
+  /// Returns the properties of the pattern. Requires: may_have_successor().
+  Datum::Map given_values(std::size_t row) const;
+  Result<bool> fits(Element node, const Datum::Map& given, const table::DeclaredKey& key);
   Status assign(Element created, GraphWriter::PropertyName& name, Datum value);
 
   Context& context_;
