@@ -57,6 +57,8 @@ struct ListOptions {
   std::uint64_t before = 0;
   /// 0: all.
   std::uint64_t limit = 0;
+  /// The actor that Assessment::needs_caller is about, unless the handle has one of its own.
+  std::string actor = {};
 };
 
 struct CheckOptions {

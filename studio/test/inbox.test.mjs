@@ -202,7 +202,12 @@ async function conflictsCanBeDecided() {
   await resolve("edge", "Use edge");
   await open("stale");
   await tab("Conflicts");
-  for (const person of [/Takes back .*Ann/, /Takes back .*Bob/]) await see(person);
+  for (const text of [
+    /Takes back: .*Ann/,
+    /Takes back: .*Bob/,
+    /^stale relied on .* which main added/,
+  ])
+    await see(text);
   await resolve("stale", "Keep both");
 }
 

@@ -27,15 +27,19 @@ type Resolution = Side | "both" | { json: string };
 
 const branchOf = (merge: Merge, side: Side) => (side === "ours" ? merge.into : merge.source);
 
-/** The server calls the branches "ours" and "theirs". */
+/** The server calls the branches "ours" and "theirs". A quoted value may have these words too. */
+function withNames(message: string, nameOf: (side: Side) => string): string {
+  const words = /"(?:[^"\\]|\\.)*"|`[^`]*`|\b(ours|theirs)\b/g;
+  return message.replace(words, (text, side?: Side) => (side ? nameOf(side) : text));
+}
+
 function messageOf({ message }: Conflict, nameOf: (side: Side) => string): string {
-  if (!/^(ours|theirs) (deleted|dropped|moved) /.test(message)) return sentence(message);
-  return message.replace(/\b(ours|theirs)\b/g, (side) => nameOf(side as Side));
+  return withNames(/^(ours|theirs) /.test(message) ? message : sentence(message), nameOf);
 }
 
 /** The same conflict in the merge of the opposite direction. */
 export function mirrored(conflict: Conflict): Conflict {
-  const message = messageOf(conflict, (side) => (side === "ours" ? "theirs" : "ours"));
+  const message = withNames(conflict.message, (side) => (side === "ours" ? "theirs" : "ours"));
   return {
     ...conflict,
     ours: conflict.theirs,
@@ -111,7 +115,7 @@ function Losses({ conflict, side }: { conflict: Conflict; side: Side }) {
       )}
       {takenBack.map((text, index) => (
         <p key={index} className="small" data-tone="bad">
-          Takes back <bdi>{reveal(text)}</bdi>
+          Takes back: <bdi>{reveal(text)}</bdi>
         </p>
       ))}
     </>
@@ -340,6 +344,8 @@ export function Conflicts({
     commits,
   );
   const unresolved = conflicts.filter((one) => !one.resolution).length + unlisted;
+  // No strategy decides a stale conflict.
+  const needsOwnChoice = conflicts.some((one) => one.kind === "stale" && !one.resolution);
   return (
     <section className="card" aria-label="Conflicts">
       <header className="bar">
@@ -349,6 +355,7 @@ export function Conflicts({
             : "All conflicts are resolved"}
         </h2>
         {mayResolve &&
+          !needsOwnChoice &&
           (unresolved > 0 ? SIDES : [undefined]).map((side) => (
             <FinishMerge key={side ?? ""} merge={merge} side={side} onMerged={onMerged} />
           ))}

@@ -46,7 +46,7 @@ class Reports(BranchesCase):
         self.graph.open_request(one, "Conflicting")
         self.graph.open_request(two, "My own")
         self.assertEqual(self.listed("request list", "blockers", "needs_you"),
-                         [("approvals", None), ("approvals conflicts", None)])
+                         [("approvals", False), ("approvals conflicts", True)])
         with self.assertRaises(braid.MergeConflictsError):
             one.merge("main", strategy="manual")
         self.graph.request(1).close()

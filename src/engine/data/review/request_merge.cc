@@ -147,9 +147,10 @@ class Assessor {
     return found;
   }
 
-  /// Assessment::needs_caller, for a handle that has a caller. A request that was sent back waits
+  /// Assessment::needs_caller. A request that was sent back waits
   /// for its author.
-  Result<bool> needs_caller(const std::vector<std::string>& blockers) const {
+  Result<bool> needs_caller(const std::string& actor,
+                            const std::vector<std::string>& blockers) const {
     const domain::StoredRequest& request = present_.request;
     const auto has = [&](const char* reason) { return std::ranges::count(blockers, reason) > 0; };
     const auto may = [&](Action action, std::string_view from, std::string_view into) {
@@ -157,13 +158,12 @@ class Assessor {
           {.action = action, .branch = from, .target_branch = into, .is_probe = true}));
     };
     const bool is_repeated = request.queue == QueueState::kSentBack;
-    if (permit_.caller()->rows != nullptr) return false;
+    if (permit_.caller() != nullptr && permit_.caller()->rows != nullptr) return false;
     if (is_repeated || has("rejected") || has("held")) return false;
     if (blockers.empty()) return may(Action::kBranchMerge, request.source, request.target);
     if (has("conflicts")) return may(Action::kBranchMerge, request.target, request.source);
     if (blockers.size() > 1 || !has("approvals")) return false;
-    const std::string own =
-        store_.names.principal_of(store_.graph, (*permit_.options(WriteOptions())).actor);
+    const std::string own = store_.names.principal_of(store_.graph, actor);
     const auto is_own = [&](const Review& each) { return each.counts && each.by.principal == own; };
     if (request.opened.principal == own || std::ranges::any_of(request.reviews, is_own))
       return false;
@@ -274,6 +274,9 @@ Result<std::vector<Assessment>> assess(const Graph& graph, const ListOptions& op
     BRAID_ASSIGN(const auto root, core.root());
     const history::Store store = history::with_budget(core.store(), permit.caller().get());
     std::map<std::string, std::optional<std::string>> authors;
+    WriteOptions asking;
+    asking.actor = options.actor;
+    const std::string actor = (*permit.options(asking)).actor;
     std::vector<Assessment> all;
     const auto add = [&](domain::StoredRequest&& stored) -> Status {
       Assessor assessor(permit, core, root);
@@ -284,8 +287,8 @@ Result<std::vector<Assessment>> assess(const Graph& graph, const ListOptions& op
         std::optional<Readiness> found;
         BRAID_TRY(set_part(assessor.readiness({.warns = false}), found));
         if (found) summarise(*found, made);
-        if (found && permit.caller() != nullptr)
-          BRAID_TRY(set_part(assessor.needs_caller(made.blockers), made.needs_caller));
+        if (found && !actor.empty())
+          BRAID_TRY(set_part(assessor.needs_caller(actor, made.blockers), made.needs_caller));
       }
       made.request = assessor.take_request();
       Signature& author = made.request.opened;

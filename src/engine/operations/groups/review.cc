@@ -121,6 +121,7 @@ Status run_open(Call& call) {
 
 Status run_list(Call& call) {
   review::ListOptions options{std::nullopt, number_of(call, kBefore), number_of(call, kLimit)};
+  options.actor = call.arguments().text(kActor);
   if (const std::string state = call.arguments().text(kState); state != "all")
     options.state = enum_named<review::State>(kStates, state);
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
