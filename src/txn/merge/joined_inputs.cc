@@ -249,7 +249,7 @@ Result<const MergeInput*> JoinedInputs::rename(const MergeInput& input, Side sid
   }
   if (ids.empty()) return &input;
   auto renamed = std::make_unique<RenamedInput>(index_.store(), input);
-  BRAID_TRY(renamed->rename(ids, [](auto, auto&, auto, table::RowImage moved) {
+  BRAID_TRY(renamed->rename(ids, [](auto, auto&, const auto&, table::RowImage moved) {
     return Result<table::RowImage>(std::move(moved));
   }));
   for (const auto& [row, image] : renamed->replaced()) affected_[row.first].insert(row.second);

@@ -39,6 +39,7 @@ SplitText split(std::string_view text) {
   UErrorCode code = U_ZERO_ERROR;
   static thread_local const std::unique_ptr<icu::BreakIterator> kBreaks(
       icu::BreakIterator::createSentenceInstance(icu::Locale::getRoot(), code));
+  // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the size follows
   const icu::LocalUTextPointer utf8(utext_openUTF8(nullptr, text.data(), std::ssize(text), &code));
   BRAID_ASSERT(kBreaks != nullptr);
   kBreaks->setText(utf8.getAlias(), code);

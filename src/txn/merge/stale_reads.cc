@@ -5,6 +5,7 @@
 
 #include "storage/table/row_hash.h"
 #include "txn/merge/changed_reads.h"
+#include "txn/merge/merge_rules.h"
 #include "txn/write/working_memory.h"
 
 namespace braid::merge {
@@ -56,6 +57,8 @@ class StaleReadFinder {
     std::set<std::uint64_t> places;
     /// Some new rows belong to no old row that it changed, so they may follow from any read.
     bool has_loose_rows = false;
+    /// Both sides added to one of its sums or lists, so equal work would not count once.
+    bool has_added_twice = false;
   };
   /// A change of the other side.
   struct Change {
@@ -234,7 +237,9 @@ class StaleReadFinder {
       const auto is_disputed = [&](std::uint64_t place) {
         return place != 0 && (disputed->places.contains(place) || disputed->places.contains(0));
       };
-      if (!(is_shared && change.rows[kBase] && disputed->has_loose_rows) &&
+      const bool is_consumed_twice =
+          disputed->has_added_twice && !change.rows[kOurs] && !change.rows[kTheirs];
+      if (!(is_shared && change.rows[kBase] && (disputed->has_loose_rows || is_consumed_twice)) &&
           std::ranges::none_of(places_of(change.id, change.rows), is_disputed))
         return Unit{};
     }
@@ -260,6 +265,19 @@ class StaleReadFinder {
                                [&](const Places& row) { return !anchors.contains(row[0]); });
   }
 
+  bool have_both_added(const table::UsedRows& group, const Sides<MaybeRow>& rows) const {
+    const MaybeRow& base = rows[kBase];
+    const MaybeRow& own = rows[side_];
+    const MaybeRow& other = rows[other_];
+    if (!base || !own || !other) return false;
+    const NamedTable& names = sides_.names(group.table);
+    return std::ranges::any_of(names.differences(&*base, &*own), [&](table::CellName cell) {
+      const auto rule = names.rule(rows, cell);
+      return rule && is_additive(*rule, names.value(*own, cell)) && group.use.has_changed(cell) &&
+             !names.has_same(*base, *other, cell);
+    });
+  }
+
   Result<const Disputed*> disputed_by(std::size_t write) {
     const auto [entry, is_new] = disputed_.try_emplace(write);
     Disputed& found = entry->second;
@@ -275,6 +293,7 @@ class StaleReadFinder {
             disputes_.is_decided({group.table, *id}))
           continue;
         BRAID_ASSIGN(const Sides<MaybeRow> rows, sides_.tables.at(group.table).rows(*id));
+        found.has_added_twice = found.has_added_twice || have_both_added(group, rows);
         const auto cells = sides_.names(group.table)
                                .differences(pointer_to(rows[kOurs]), pointer_to(rows[kTheirs]));
         if (rows[kOurs].has_value() == rows[kTheirs].has_value() &&

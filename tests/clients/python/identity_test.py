@@ -218,6 +218,14 @@ class Successors(IdentityCase):
         self.assertEqual([(each.ours, each.theirs) for each in caught.exception.conflicts],
                          [(3, 3)])
 
+    def test_a_row_that_both_sides_delete_is_not_added_to_a_sum_twice(self):
+        self.start("CREATE CONSTRAINT FOR (e:Entity) REQUIRE e.size MERGES BY SUM",
+                   "CREATE (:Entity {name: 'A', size: 1}), (:Entity {name: 'B', size: 2})")
+        with self.assertRaises(braid.MergeConflictsError) as caught:
+            self.land("MATCH (a {name: 'A'}), (b {name: 'B'}) "
+                      "SET a.size = a.size + b.size DELETE b")
+        self.assertEqual([each.kind for each in caught.exception.conflicts], ["stale"])
+
     def test_an_absorption_counts_only_where_it_is_in_force(self):
         one, _ = self.start(*KEYS, CITIES)
         absorbed = self.absorb(one)

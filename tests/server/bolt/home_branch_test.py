@@ -64,8 +64,8 @@ class HomeBranchTest(DriverCase):
         self.prepare(EVERYTHING | {
             "row_rules": [{"actors": "*", "type": "Firm", "where": "row.owner = $actor"}],
             "row_rules_exempt": [{"actor": "ada"}, {"actor": "news"}]})
-        self.post("mutate", {"query": "CREATE CONSTRAINT FOR (f:Firm) REQUIRE f.name MERGES AS KEY"},
-                  token="token-ada")
+        key = "CREATE CONSTRAINT FOR (f:Firm) REQUIRE f.name MERGES AS KEY"
+        self.post("mutate", {"query": key}, token="token-ada")
         self.command("branch/protect", "ada", name="main", merge_if=["additions"])
         for name, order in ("A", ["other", "news"]), ("B", ["news", "other"]):
             for actor, value in ("news", "secret: 1"), ("other", "owner: 'other'"):
