@@ -138,7 +138,6 @@ async function previewWarnsOfAMisspeltType() {
   await runQuery(page, "MATCH (n) WHERE NOT (n)-[:NAER]-() DETACH DELETE n");
   await see(/no edge has the type `NAER`/i);
   await checkpoint("misspelt");
-  assert.doesNotMatch(await page.locator("main:visible").innerText(), /\?\./);
 }
 
 async function lostReplyCommitsOnce() {

@@ -14,6 +14,7 @@ const { contrast, versionOf } = await load("ui/contrast.ts");
 const { placeCaptions } = await load("graph/placement.ts");
 const { nameOfNode } = await load("graph/names.ts");
 const { titleOf } = await load("ui/commit_title.ts");
+const { wholeSentence } = await load("ui/format.ts");
 const { briefText } = await load("ui/vectors.ts");
 
 const lines = (...values) =>
@@ -125,5 +126,12 @@ test("vectors appear by their size, and different ones still differ", () => {
     "<vector of 64 numbers> variant 1",
     "<vector of 64 numbers> variant 2",
     "<vector of 64 numbers> variant 1",
+  ]);
+});
+
+test("a remedy gets a full stop only if it has no ending", () => {
+  assert.deepEqual(["retry later", "did you mean `x`?"].map(wholeSentence), [
+    "Retry later.",
+    "Did you mean `x`?",
   ]);
 });

@@ -99,7 +99,8 @@ async function inboxCountsAndSearches() {
   ])
     await filter(name).waitFor();
   await checkpoint("inbox");
-  await field("Search requests").fill("FIX-1");
+  await page.keyboard.press("/");
+  await page.keyboard.type("FIX-1");
   await filter("Open 3").waitFor();
   await field("Search requests").fill("");
   await filter("Merged automatically 12").click();
@@ -116,7 +117,7 @@ async function approve() {
 async function keysLeadThroughTheList() {
   await filter("Needs me 13").click();
   await page.getByRole("link", { name: "fix-11" }).waitFor();
-  for (const key of ["j", "j", "Enter"]) await page.keyboard.press(key);
+  for (const key of ["j", "j", "j", "k", "Enter"]) await page.keyboard.press(key);
   for (let number = 11; number >= 0; number--) {
     await title(`fix-${number}`).waitFor();
     await see("The merge queue has left it to a person: it passes no condition.");

@@ -415,7 +415,10 @@ Result<std::vector<Item>> Queues::list(const ListOptions& options) const {
       items.push_back(std::move(item));
       return items.size() != options.limit;
     };
-    if (!options.dependants_of.empty()) BRAID_TRY(store.find(options.dependants_of));
+    if (!options.dependants_of.empty()) {
+      BRAID_ASSIGN(const StoredItem first, store.find(options.dependants_of));
+      if (first.state == State::kSucceeded) return items;
+    }
     BRAID_TRY(store.scan(options.dependants_of.empty() ? last.number : 0, visit));
     BRAID_TRY(outcome);
     return items;

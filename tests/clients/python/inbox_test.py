@@ -37,6 +37,10 @@ class Reports(BranchesCase):
                 {row["before"]["name"]: row["after"] for row in rows},
                 {"Old": {"name": "Old", "n": 1}, "Own": None})
 
+    def test_a_large_planned_revert_has_no_empty_list_of_rows(self):
+        self.start("UNWIND range(1, 30000) AS i CREATE (:P {i: i})", branches=())
+        self.assertNotIn("changed_rows", self.graph.command("revert", commit="HEAD", dry_run=True))
+
     def test_a_list_says_what_blocks_each_request_and_closing_ends_its_merge(self):
         one, two = self.start("CREATE (:P {n: 0})")
         one.execute("MATCH (p:P) SET p.n = 1")
@@ -59,6 +63,9 @@ class Reports(BranchesCase):
                                    ("e", ["a"], {"run_anyway": True}), ("f", ["e", "d"], {})):
             self.graph.submit("q", "x", id=name, depends_on=needed, **more)
         self.assertEqual(self.listed("work list", "id", dependants_of="a"), [("b",), ("c",)])
+        claim = self.graph.command("work claim", queue="q", id="d", max_tenant_in_flight=1)
+        self.graph.command("work finish", id="d", epoch=claim["epoch"])
+        self.assertEqual(self.listed("work list", "id", dependants_of="d"), [])
 
     def test_a_transaction_warns_only_of_names_that_it_has_not_staged(self):
         self.start("CREATE (:Old)", branches=())

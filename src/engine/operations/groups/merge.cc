@@ -365,7 +365,9 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result,
       Value::List rows;
       for (const RowDiff& row : result.undo->rows)
         rows.emplace_back(row_diff_object(row, call.keeps_types()));
-      if (call.arguments().has(kDryRun)) append_field(object, "changed_rows", std::move(rows));
+      // An empty list would say that no row changes.
+      if (call.arguments().has(kDryRun) && (!rows.empty() || result.changes.empty()))
+        append_field(object, "changed_rows", std::move(rows));
     }
   } else {
     if (result.source_deleted) append_field(object, "source_deleted", true);
