@@ -71,7 +71,7 @@ foreach(layer IN ITEMS
     storage/table storage/index storage/search storage/fragments storage/manifest
     formats/input formats/json formats/output
     txn/commit txn/recovery txn/history txn/projection txn/write txn/domain txn/merge
-    txn/migration txn/undo txn/load txn/revise txn/maintenance
+    txn/migration txn/undo txn/load txn/revise txn/clone txn/maintenance
     query/datum query/plan query/runtime query/algorithms
     query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql query/apoc query/gds
     engine/core engine/statements engine/data engine/admin

@@ -7,6 +7,7 @@
 #include "braid/blob.h"
 #include "braid/broker.h"
 #include "braid/caller.h"
+#include "braid/clone.h"
 #include "braid/cross_modal.h"
 #include "braid/domain_snapshot.h"
 #include "braid/elements.h"

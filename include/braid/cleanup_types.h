@@ -23,6 +23,9 @@ struct CleanupOptions {
   std::string actor = "unknown";
   /// Changes nothing, and reports only `held_by`.
   bool dry_run = false;
+  /// A cleanup that expires history deletes the branches of the clones that have been idle for
+  /// this long, unless they have an open merge request (clone.h).
+  std::int64_t idle_clones_ms = std::int64_t{30} * 24 * 3'600'000;
 };
 
 /// Something that keeps data which the options of a cleanup would let expire.
@@ -37,6 +40,7 @@ struct CleanupHolder {
     kReader,
     kConsumer,
     kProjection,
+    kClone,  ///< the graph is a clone, and its origin has not merged these commits
   };
   Kind kind = Kind::kTag;
   /// Its name or id; of a merge base or merged commit, the commit's id; of a reader, its position.

@@ -336,6 +336,9 @@ struct CommitInfo {
   /// The names of the sources of a refresh. Another load has the names that it was given, or else
   /// the locations of its inputs.
   std::vector<std::string> sources = {};
+  /// A clone has named this author for the commit, and `actor` has pushed it. Nobody has verified
+  /// the name. It is a pseudonym if the name was erased, and empty for other commits.
+  std::string author = {};
 };
 
 struct CommitDetail {

@@ -7,7 +7,7 @@ from ._changes import Change, Conflict
 from ._graph import Graph, WorkItem
 from ._inference import infer_schema
 from ._inputs import Input
-from ._open import connect, init, open
+from ._open import clone, connect, init, open
 from ._records import BOTH, OURS, THEIRS, Blame, Branch, BuiltOn, Commit, Diff, MergeResult
 from ._review import (
     Blocker,
@@ -73,5 +73,5 @@ __all__ = [
     "ReadOnlyError", "ReadSetChangedError", "Readiness", "Receipt", "RequestSummary", "Review",
     "Row", "Rows", "Server", "StaleFenceError", "Statement", "THEIRS", "Temporal", "Transaction",
     "TypeCheckError", "UnauthenticatedError", "UnavailableError", "UnsupportedError", "WorkItem",
-    "WorkReport", "connect", "infer_schema", "init", "open", "serve",
+    "WorkReport", "clone", "connect", "infer_schema", "init", "open", "serve",
 ]

@@ -11,7 +11,7 @@ from . import _loading, _records, _wording, errors
 from ._backend import Params, domain_operation, given
 from ._braid import Cancellation, Export, language_of, parse_rows
 from ._directory import Directory
-from ._graph_merges import MergeMethods
+from ._graph_clones import CloneMethods
 from ._language import Arguments, Language
 from ._local import Local
 from ._remote import Remote
@@ -29,7 +29,7 @@ def _search_vector(vector: Iterable[float]) -> list[float]:
         raise kind(f"vector must be a sequence of numbers: {error}") from error
 
 
-class DataMethods(MergeMethods):
+class DataMethods(CloneMethods):
     def execute(self, text: str, params: Arguments | None = None, lang: Language | None = None, *,
                 parameters: Arguments | None = None, name: str | None = None, all: bool = False,
                 timeout: float | None = None, max_memory: int | None = None,

@@ -15,7 +15,7 @@ from ._view import View
 _Result = TypeVar("_Result")
 
 
-def _deliberate(choice: Any, conflict: Conflict) -> Any:
+def deliberate(choice: Any, conflict: Conflict) -> Any:
     """Refuses what a forgotten `return`, or the spelling of `strategy`, would store."""
     is_doubtful = choice is None or (isinstance(choice, str) and choice in ("ours", "theirs"))
     if is_doubtful and choice not in (conflict.ours, conflict.theirs):
@@ -101,7 +101,7 @@ class MergeMethods(View):
                         raise
                 answered.update(each.id for each in conflicts)
                 for conflict in conflicts:
-                    self.resolve(conflict, _deliberate(resolve(conflict), conflict), fence=fence)
+                    self.resolve(conflict, deliberate(resolve(conflict), conflict), fence=fence)
         except BaseException:
             if answered:  # a pending merge would block every other merge into this branch
                 with contextlib.suppress(errors.Error):

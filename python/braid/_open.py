@@ -3,11 +3,13 @@
 
 import contextlib
 import functools
+import json
 import os
 import pwd
 from typing import Any
 
-from ._backend import Options, milliseconds
+from . import _progress, _wording
+from ._backend import Options, given, milliseconds
 from ._braid import to_json
 from ._directory import SETTLED_SECONDS, WAIT_SECONDS, Directory, find
 from ._graph import Graph
@@ -21,6 +23,7 @@ from .errors import (
     InvalidError,
     NotFoundError,
     OutcomeUnknownError,
+    QueryWarning,
     UnsupportedError,
 )
 
@@ -205,3 +208,40 @@ def connect(location: str | os.PathLike[str] = ":memory:", *, read_only: bool = 
         with contextlib.suppress(NotFoundError):
             return existing()
         raise
+
+
+def clone(origin: str | os.PathLike[str], path: str | os.PathLike[str], *, branch: str = "main",
+          read_only: bool = False, at: str | None = None, name: str | None = None,
+          wait: float | None = None, actor: str | None = None, token: str | None = None,
+          ca_file: str | os.PathLike[str] | None = None) -> Graph:
+    """Makes an offline copy of one branch, which can `Graph.pull` and `Graph.push`.
+
+    Args:
+        origin: A server's URL, a directory, or an `s3://` or `postgresql://` URL.
+        path: The directory of the new clone. Later, `braid.open` opens it.
+        branch: The branch of the origin to copy. In the clone it is `main`.
+        read_only: Makes a replica, which only a pull changes. An actor who may not create a branch
+            in the origin, or has row rules, gets a replica and a `QueryWarning`.
+        at: Makes a replica that stays at this revision.
+        name: The start of the names of the clone's branches in the origin; `clones` by default.
+        wait, actor, token, ca_file: As in `braid.connect`. The clone stores no credentials.
+
+    Returns:
+        The open clone.
+
+    Raises:
+        AlreadyExistsError: The path has a graph.
+    """
+    source, destination = location_of(origin), location_of(path)
+    _server(source, token, ca_file, actor, wait)  # it refuses what `open` would
+    credentials = given(token=token, ca_file=ca_file and location_of(ca_file))
+    fields = given(origin=source, destination=destination, branch=branch, at=at, name=name,
+                   read_only=read_only or None)
+    engine = Local(":memory:", "schemaless", {"actor": actor or _user()})
+    with contextlib.closing(engine), _progress.shown():
+        response = engine.call("commands/clone", fields, credentials)
+    for notice in response.notices:
+        _wording.warn(json.loads(notice)["message"], QueryWarning)
+    graph = open(destination, wait=wait, actor=actor)
+    graph._credentials = credentials
+    return graph

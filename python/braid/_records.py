@@ -53,6 +53,7 @@ class Commit:
         purpose: The reason that the write gave, or None.
         committed: When it was committed.
         changes: The numbers of changed rows, by type.
+        author: The author whom a clone has named, if `actor` pushed another's commit to a server.
     """
 
     id: str
@@ -63,6 +64,7 @@ class Commit:
     purpose: str | None
     committed: dt.datetime
     changes: list[Json]
+    author: str | None = None
 
 
 @dataclass(frozen=True)
@@ -160,11 +162,11 @@ class BuiltOn:
 
 @dataclass(frozen=True)
 class MergeResult:
-    """The result of a merge, revert or cherry-pick.
+    """The result of a merge, revert, cherry-pick, pull or push.
 
     Attributes:
         outcome: `"merged"`, `"fast_forward"`, `"already_up_to_date"` or, in a dry run,
-            `"conflicts"`.
+            `"conflicts"`. A push that opens or adds to a merge request has `"proposed"`.
         receipt: The receipt. It has the counts also in a dry run without open conflicts.
         conflicts: The conflicts that were resolved, and in a dry run also the open ones.
         source_commit: The commit that was merged. Pass that of a dry run as `if_source`.
@@ -175,8 +177,8 @@ class MergeResult:
         unlisted_conflicts: The number of resolved conflicts that were too many to list.
         complete: True for a revert, which fails if it cannot be exact.
         built_on: For a revert, the work that may depend on the undone commits.
-        request, branch: The number of the merge request that a revert opened, and that request's
-            source.
+        request, branch: The number of the merge request that a revert or push opened, and the
+            source of a revert's request.
     """
 
     outcome: str
@@ -227,7 +229,8 @@ def blame(row: Json) -> Blame:
 
 def commit(row: Json) -> Commit:
     return Commit(row["commit"], row["parents"], row["version"], row["branch"], row["actor"],
-                  row["purpose"] or None, moment(row["committed"]), row["changes"])
+                  row["purpose"] or None, moment(row["committed"]), row["changes"],
+                  row.get("author"))
 
 
 def diff(body: Json) -> Diff:

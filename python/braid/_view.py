@@ -16,7 +16,8 @@ from ._directory import Directory
 from ._local import Local
 from ._view_commands import placed
 
-_COMMANDS_ON_FILES = ("backup/", "backups/", "restore/", "copy/", "lint/", "schema/infer/")
+_COMMANDS_ON_FILES = ("backup/", "backups/", "restore/", "copy/", "lint/", "schema/infer/",
+                      "clone/", "pull/", "push/")
 _FIELDS_THAT_WARN = {"query", "query_file"}
 
 

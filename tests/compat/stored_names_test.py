@@ -68,8 +68,7 @@ class StoredNames(unittest.TestCase):
 
     def test_each_domain_is_registered_once(self):
         registry = (ROOT / "src/txn/domain/registry.cc").read_text()
-        self.assertCountEqual(re.findall(r"(\w+)_handler\(\)", registry),
-                              [value.split(":")[0] for value in listed()["domain_handlers"]])
+        self.assertCountEqual(re.findall(r"(\w+)_handler\(\)", registry), listed()["domain_names"])
 
 
 if __name__ == "__main__":

@@ -202,6 +202,8 @@ inline constexpr Row kRows[] = {
     {"postponed", kNote, "", "A later command finishes the work that the message names."},
     {"rejected_rows", kNote, "rejects", "Bad rows were skipped, as the caller asked."},
     {"repaired", kNote, "", "Damage was repaired without a loss."},
+    {"replica", kNote, "read_only",
+     "A clone cannot write, because its origin has refused it a branch."},
     {"skipped_damage", kNote, "", "A damaged file of a graph or backup was not used."},
     {"source_changed", kNote, "", "The source has commits that are later than its copy."},
     {"unverified_commits", kNote, "", "`verify` did not see the commits just before a crash."},

@@ -13,6 +13,8 @@
 #include "clients/cli/reject_files.h"
 #include "clients/cli/remote/client.h"
 #include "clients/cli/remote/endpoint.h"
+#include "engine/local/holder.h"
+#include "engine/local/origins.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/embedding_environment.h"
 #include "engine/operations/progress_meter.h"
@@ -76,6 +78,16 @@ void advance_after_command(const Context& context, Graph& graph) {
 
 }  // namespace
 
+Result<Origin> Context::Terminal::connect_origin(const std::string& location,
+                                                 const std::string& actor,
+                                                 const OpenOptions& open) {
+  return local::connect_origin(location, actor, remote::credentials_of(*arguments), open);
+}
+
+std::shared_ptr<void> Context::Terminal::share(const Graph& graph) {
+  return local::listen_for_guests(graph, ops::graph_of(*arguments));
+}
+
 Result<int> Context::run() {
   BRAID_TRY(refuse_unknown_url_with_password(arguments()));
   BRAID_ASSIGN(std::optional<int> sent, remote::run_in_server(*this));
@@ -125,7 +137,7 @@ Result<Graph> Context::reader(OpenOptions open) const {
 
 bool Context::has_other_process() const {
   return remote::Endpoint::of_directory(ops::graph_of(arguments())) ||
-         remote::Endpoint::of_holder(arguments());
+         remote::endpoint_of_holder(arguments());
 }
 
 Result<Graph> Context::wait_for_lock() const {

@@ -39,6 +39,7 @@ class Context final : public ops::Call {
   /// repeat it. The exception is `io_error` if the log file itself is lost.
   Status close(Graph& graph) const override;
 
+  ops::Host& host() const override { return host_; }
   bool holds_graph() const override { return false; }
   LoadSource stream_input(const std::string& path) override;
   Result<std::string> read_input(const std::string& path, std::size_t size_bytes_max) override;
@@ -65,6 +66,14 @@ class Context final : public ops::Call {
   Status send_bytes(std::string_view bytes) override { return console_.write(bytes); }
 
  private:
+  struct Terminal final : ops::Host {
+    explicit Terminal(const Arguments& given) : arguments(&given) {}
+    Result<Origin> connect_origin(const std::string& location, const std::string& actor,
+                                  const OpenOptions& open) override;
+    std::shared_ptr<void> share(const Graph& graph) override;
+    const Arguments* arguments;
+  };
+
   Result<int> run_here();
   Result<int> run_on_directory();
   /// Stops waiting for the lock if a server or a holder that can run the command takes it.
@@ -75,6 +84,7 @@ class Context final : public ops::Call {
   void rebuild_state();
 
   Console& console_;
+  mutable Terminal host_{arguments()};
   engine::OutputFiles output_files_{env::real_env()};
   /// What read_input() took from standard input, in case the command moves to a server.
   std::optional<std::string> consumed_input_;

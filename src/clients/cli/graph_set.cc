@@ -34,7 +34,7 @@ std::string name_of_location(std::string_view location) {
 Result<remote::Endpoint> GraphSet::endpoint(const std::string& location) const {
   Arguments arguments = context_.arguments();
   arguments.set(ops::kGraphArgument, {location});
-  BRAID_ASSIGN(remote::Endpoint found, remote::Endpoint::of_url(arguments));
+  BRAID_ASSIGN(remote::Endpoint found, remote::endpoint_of_url(arguments));
   BRAID_TRY(found.resolve_name());
   return found;
 }

@@ -35,6 +35,7 @@ constexpr HelpGroup kOtherCommands[] = {
     {"Build applications", "transaction lint kv blob series work broker outbox"},
     {"Serve", "serve mcp cluster queries activity"},
     {"Control access", "identity policy access fence"},
+    {"Work offline", "clone pull push"},
     {"Back up and copy", "backup backups restore copy"},
     {"Maintain", "doctor optimize cleanup erase erasures"},
     {"Check and repair", "verify repair recovery"},

@@ -19,6 +19,7 @@ inline constexpr std::string_view kArrowMedia = "application/vnd.apache.arrow.fi
 inline constexpr std::string_view kArrowStreamMedia = "application/vnd.apache.arrow.stream";
 inline constexpr std::string_view kParquetMedia = "application/vnd.apache.parquet";
 inline constexpr std::string_view kBytesMedia = "application/octet-stream";
+inline constexpr std::string_view kCloneMedia = "application/vnd.braid.clone";
 
 /// `bad_request` {field}. `problem` continues a sentence that starts with the field's name.
 Error bad_field(std::string_view name, std::string_view problem);

@@ -77,6 +77,7 @@ shape::Fields commit_shape() {
       text("parent_commit_id", "The first parent; absent if there is none"),
       text("merged_parent_commit_id", "The second parent, which a merge has"),
       text("actor_id", "The actor that made the commit"),
+      text("author", "The author whom a clone has named, if the actor pushed another's commit"),
       text("committed_at", "The time from which reads see it"),
       text("surface", "The type of request that made it"),
       nullable(text("purpose", "The reason that the actor gave, if any")),
@@ -95,6 +96,7 @@ Value::Object commit_value(const CommitInfo& commit) {
   if (commit.parents.size() > 1)
     json::set(out, "merged_parent_commit_id", commit.parents[1].to_string());
   json::set(out, "actor_id", commit.actor.value_or(commit.principal));
+  if (!commit.author.empty()) json::set(out, "author", commit.author);
   json::set(out, "committed_at", DateTime{commit.committed_ms});
   json::set(out, "surface", commit.surface);
   json::set(out, "purpose", ops::text_or_null(commit.purpose));

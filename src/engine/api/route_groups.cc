@@ -43,6 +43,7 @@ Routes graph_routes() {
   add_knowledge_routes(routes);
   add_feed_routes(routes);
   add_blob_routes(routes);
+  add_clone_routes(routes);
   for (Route& route : routes) {
     if (!route.operation.empty()) take_access_of_row(route);
   }

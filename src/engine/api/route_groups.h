@@ -24,5 +24,6 @@ void add_history_routes(Routes& routes);
 void add_knowledge_routes(Routes& routes);
 void add_feed_routes(Routes& routes);
 void add_blob_routes(Routes& routes);
+void add_clone_routes(Routes& routes);
 
 }  // namespace braid::api

@@ -9,6 +9,7 @@
 #include "engine/core/snapshot_core.h"
 #include "engine/core/written_key.h"
 #include "storage/schema/evolution.h"
+#include "txn/commit/clone_state.h"
 #include "txn/history/blame.h"
 
 namespace braid {
@@ -71,7 +72,8 @@ Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName
     for (history::BlamedValue& one : values) {
       BRAID_TRY(store.keep(sizeof(PropertyBlame) + base::memory_of(one.value)));
       out.push_back({std::move(one.property), std::move(one.value), *one.commit,
-                     one.merge ? std::optional(*one.merge) : std::nullopt, one.is_complete});
+                     one.merge ? std::optional(*one.merge) : std::nullopt,
+                     one.is_complete && one.commit->surface != commit::kDownloadSurface});
       for (const history::TracedCommit& finder : one.finders) {
         BRAID_TRY(store.keep(sizeof(Finder) + finder->purpose.size()));
         out.back().finders.push_back(

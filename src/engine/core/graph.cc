@@ -113,11 +113,13 @@ Result<Snapshot> take_snapshot(const Graph& graph, engine::Need needed, const At
 Graph::Graph(std::shared_ptr<engine::GraphCore> core) : core_(std::move(core)) {}
 
 Result<Graph> engine::init_graph(std::string_view path, std::string_view schema,
-                                 const InitOptions& init_options, const OpenOptions& options) {
+                                 const InitOptions& init_options, const OpenOptions& options,
+                                 const Descent* descent) {
   BRAID_TRY(env::check_memory_setting());
+  CoreOptions own = core_options(options);
+  if (descent != nullptr) own.descent = *descent;
   BRAID_ASSIGN(auto core, guarded([&] {
-                 return engine::GraphCore::init(env::real_env(), path, schema, init_options,
-                                                core_options(options));
+                 return engine::GraphCore::init(env::real_env(), path, schema, init_options, own);
                }));
   return Handles::graph(core);
 }

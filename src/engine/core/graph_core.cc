@@ -17,6 +17,7 @@
 #include "storage/schema/difference.h"
 #include "storage/search/embedding/client.h"
 #include "storage/state/memory_state.h"
+#include "txn/commit/clone_state.h"
 #include "txn/commit/record.h"
 #include "txn/history/outlines.h"
 #include "txn/maintenance/low_space.h"
@@ -104,8 +105,9 @@ Result<std::shared_ptr<GraphCore>> with_schema(Result<std::shared_ptr<GraphCore>
 }  // namespace
 
 Status append_creation(env::Env& env, log::CommitLog& log, std::string_view schema,
-                       std::string_view actor) {
-  BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(schema));
+                       std::string_view actor, const std::optional<Descent>& descent) {
+  BRAID_ASSIGN(const schema::Catalog catalog,
+               descent ? Result<schema::Catalog>(*descent->catalog) : schema::make_catalog(schema));
   commit::MutationBatch batch;
   batch.context.request_id = env::make_ulid(env.clock, env.random).to_string();
   batch.context.principal = commit::principal_of(log.graph(), actor);
@@ -114,7 +116,9 @@ Status append_creation(env::Env& env, log::CommitLog& log, std::string_view sche
   batch.idempotency_key = env::make_ulid(env.clock, env.random).to_string();
   batch.batch_id = commit::batch_id_of(log.graph(), batch.context.principal, batch.idempotency_key);
   batch.request_digest = base::sha256({"init\n", catalog.text()});
-  batch.operations.push_back({0, "init", commit::Domain::lifecycle});
+  batch.operations.push_back(
+      {0, std::string(commit::creation_surface(descent ? descent->role : manifest::Role::kPlain)),
+       commit::Domain::lifecycle});
   batch.created_at_ms = env.clock.now_ms();
   const std::vector<log::RecordDraft> group = {
       commit::make_graph_created(batch, catalog, env.random)};
@@ -266,7 +270,8 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
       BRAID_TRY(refuse_commits(env, directory));
       BRAID_TRY(directory.discard_unfinished_init());
       backend::FormatStamp stamp;
-      stamp.graph = GraphId{env::make_ulid(env.clock, env.random)};
+      stamp.graph =
+          options.descent ? options.descent->graph : GraphId{env::make_ulid(env.clock, env.random)};
       BRAID_TRY(directory.write_format(stamp));
       BRAID_TRY(env::ensure_directory(env.files, directory.log_path()));
       BRAID_TRY(env::ensure_directory(env.files, directory.names_path()));
@@ -276,7 +281,8 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
       history::Names names(env.files, directory.names_path());
       BRAID_TRY(names.remember(commit::principal_of(stamp.graph, init_options.actor),
                                init_options.actor));
-      BRAID_TRY(append_creation(env, *log, checked_schema.text(), init_options.actor));
+      BRAID_TRY(
+          append_creation(env, *log, checked_schema.text(), init_options.actor, options.descent));
       BRAID_TRY(log->close());
       stamp.ready = true;
       // A file system that fails here may have taken the stamp all the same.

@@ -63,6 +63,14 @@ namespace braid::engine {
 class LeasedRoots;
 class SnapshotCore;
 
+/// What a new clone takes over from its origin.
+struct Descent {
+  GraphId graph;
+  /// The first schema, with the origin's ids.
+  std::shared_ptr<const schema::Catalog> catalog;
+  manifest::Role role = manifest::Role::kClone;
+};
+
 /// What tests and the simulator choose besides the public options.
 struct CoreOptions {
   OpenOptions open;
@@ -84,6 +92,8 @@ struct CoreOptions {
   /// A handle that only reads keeps what it followed in memory, up to so many bytes; then it looks
   /// whether the writer's state has them.
   std::uint64_t followed_bytes_max = std::uint64_t{64} << 20;
+  /// If it is set, init() of a directory creates a clone.
+  std::optional<Descent> descent = {};
 };
 
 class GraphCore : public std::enable_shared_from_this<GraphCore> {
@@ -291,7 +301,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
 
 /// What an unopened graph's first record holds: the catalog and who made it.
 Status append_creation(env::Env& env, log::CommitLog& log, std::string_view schema,
-                       std::string_view actor);
+                       std::string_view actor, const std::optional<Descent>& descent = {});
 
 /// For a follower whose replay has failed: an erasure comes with a new archive.
 Status adopt_erasure(const log::CommitLog& log, const Error& failure);

@@ -10,6 +10,8 @@
 
 namespace braid::engine {
 
+struct Descent;
+
 struct Handles {
   static Graph graph(const std::shared_ptr<GraphCore>& core) { return Graph(core); }
   static Graph graph(const std::shared_ptr<GraphCore>& core,
@@ -38,7 +40,8 @@ struct Handles {
 
 // What Graph::init(), open() and in_memory() do, for the layers below `procedures`.
 Result<Graph> init_graph(std::string_view path, std::string_view schema,
-                         const InitOptions& init_options, const OpenOptions& options);
+                         const InitOptions& init_options, const OpenOptions& options,
+                         const Descent* descent = nullptr);
 Result<Graph> open_graph(std::string_view path, const OpenOptions& options);
 Result<Graph> graph_in_memory(std::string_view schema, const OpenOptions& options);
 

@@ -21,6 +21,7 @@ std::string_view holder_kind_name(CleanupHolder::Kind kind) {
     case CleanupHolder::Kind::kReader: return "reader";
     case CleanupHolder::Kind::kConsumer: return "consumer";
     case CleanupHolder::Kind::kProjection: return "projection";
+    case CleanupHolder::Kind::kClone: return "clone";
   }
   return "unknown";
 }

@@ -6,6 +6,7 @@
 
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/idle_clones.h"
 #include "engine/core/pending_erasure.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/search/segment_cache.h"
@@ -132,9 +133,12 @@ Result<std::optional<maintenance::RetentionPlan>> begin_cleanup(
     const maintenance::ShouldYield& should_yield) {
   const auto cache = core.maintenance()->load_cleanup_cache(options);
   if (cache != nullptr) {
+    BRAID_TRY(delete_idle_clones(gateway, options.idle_clones_ms, for_whole_graph(options.actor)));
     const Status indexed = maintenance::index_earlier_commits(gateway);
     if (!indexed && indexed.error().code() != ErrorCode::no_space) return indexed.error();
-    if (indexed) BRAID_TRY(keep_loaded_versions(core, gateway, options));
+    // A clone makes no refresh, and so needs no version of a source.
+    if (indexed && core.store().roots.get()->branches.role() == manifest::Role::kPlain)
+      BRAID_TRY(keep_loaded_versions(core, gateway, options));
     BRAID_ASSIGN(const bool is_kept,
                  maintenance::keep_origins(gateway, options, *cache, should_yield));
     if (!is_kept) return std::optional<maintenance::RetentionPlan>();

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(local DEPS util env value json core statements operations procedures api LIBS fmt::fmt)
+braid_layer(local DEPS util env value json core statements admin operations procedures api LIBS fmt::fmt)

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/util/coding.h"
+#include "base/util/error_names.h"
 
 namespace braid::local {
 namespace {
@@ -79,19 +80,10 @@ Parts with_error(Parts parts, const Error& error) {
 }
 
 Error error_in(const Frame& frame, std::size_t first) {
-  constexpr ErrorCode kCodes[] = {
-#define BRAID_FRAME_ERROR_CODE(name, kind, http) ErrorCode::name,
-      BRAID_ERROR_CODES(BRAID_FRAME_ERROR_CODE)
-#undef BRAID_FRAME_ERROR_CODE
-  };
-  ErrorCode code = ErrorCode::internal;
-  for (const ErrorCode known : kCodes) {
-    if (name_of(known) == frame.part(first)) code = known;
-  }
   std::vector<Error::Detail> details;
   for (std::size_t i = first + 2; i + 1 < frame.parts.size(); i += 2)
     details.emplace_back(frame.parts[i], frame.parts[i + 1]);
-  return {code, frame.part(first + 1), std::move(details)};
+  return {base::error_code_named(frame.part(first)), frame.part(first + 1), std::move(details)};
 }
 
 }  // namespace braid::local

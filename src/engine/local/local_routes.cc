@@ -15,10 +15,12 @@
 #include "engine/api/fields.h"
 #include "engine/api/header_values.h"
 #include "engine/api/query_response.h"
+#include "engine/api/request.h"
 #include "engine/api/route_groups.h"
 #include "engine/api/typed_json.h"
 #include "engine/local/framed_call.h"
 #include "engine/local/frames.h"
+#include "engine/local/origins.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
 #include "engine/operations/vectors.h"
@@ -114,13 +116,14 @@ Result<const api::Route*> find_route(RouteRequest& request) {
 class LibraryCall final : public api::Call {
  public:
   LibraryCall(const api::Route& route, Graph graph, const std::string& location,
-              RouteRequest request, const MutateOptions& options)
+              RouteRequest request, const Options& options)
       : route_(route),
         graph_(std::move(graph)),
         location_(location),
         request_(std::move(request)),
-        options_(options),
-        cancellation_(options.cancellation.value_or(Cancellation())) {
+        all_options_(options),
+        options_(options.statement),
+        cancellation_(options_.cancellation.value_or(Cancellation())) {
     set_staging(request_.staging);
     replace_graph = request_.replace_graph;
   }
@@ -160,6 +163,12 @@ class LibraryCall final : public api::Call {
 
   void show_progress(std::string_view line) override {
     if (request_.show_progress) request_.show_progress(line);
+  }
+
+  Result<Origin> connect_origin(const std::string& location, const std::string& actor,
+                                const OpenOptions& open) override {
+    return local::connect_origin(
+        location, actor, Credentials::of_token(all_options_.token, all_options_.ca_file), open);
   }
 
   Graph& graph() override { return graph_; }
@@ -231,7 +240,8 @@ class LibraryCall final : public api::Call {
   }
   Status write(std::string_view bytes) override {
     response_.body += bytes;
-    return has_frames(*this) ? request_.flush(response_) : Unit{};
+    const bool streams = has_frames(*this) || response_.media_type == api::kCloneMedia;
+    return streams ? request_.flush(response_) : Unit{};
   }
   bool pause(std::uint32_t /*milliseconds*/) override { return false; }
   Error report(const Error& error) override { return reported_.emplace(error); }
@@ -260,6 +270,7 @@ class LibraryCall final : public api::Call {
   const std::string name_ = kLocalGraph;
   const std::string& location_;
   RouteRequest request_;
+  const Options& all_options_;
   const MutateOptions& options_;
   Cancellation cancellation_;
   std::map<std::string_view, std::string> stated_ = ops::fields_of(options_);
@@ -322,8 +333,7 @@ Result<RouteResponse> call_route(const Graph& graph, const std::string& location
       return api::check_declared(*route, action);
     };
   BRAID_ASSIGN(Graph handle, graph.as(std::move(caller)));
-  return LibraryCall(*route, std::move(handle), location, std::move(request), options.statement)
-      .run();
+  return LibraryCall(*route, std::move(handle), location, std::move(request), options).run();
 }
 
 std::string error_json(const Error& error) { return json::to_text(api::error_object(error)); }

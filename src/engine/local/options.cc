@@ -50,9 +50,14 @@ Status set_number(Options& out, std::string_view name, std::string_view value) {
 
 Status Options::set(std::string_view name, std::string_view value) {
   if (base::utf8_end(value) != value.size()) return bad_option(name, "must be UTF-8");
-  const std::pair<std::string_view, std::string*> texts[] = {
-      {"branch", &statement.branch}, {"snapshot", &at},           {"name", &statement.name},
-      {"key", &statement.key},       {"actor", &statement.actor}, {"purpose", &statement.purpose}};
+  const std::pair<std::string_view, std::string*> texts[] = {{"branch", &statement.branch},
+                                                             {"snapshot", &at},
+                                                             {"name", &statement.name},
+                                                             {"key", &statement.key},
+                                                             {"actor", &statement.actor},
+                                                             {"purpose", &statement.purpose},
+                                                             {"token", &token},
+                                                             {"ca_file", &ca_file}};
   for (const auto& [known, member] : texts) {
     if (name != known) continue;
     *member = value;

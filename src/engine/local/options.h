@@ -30,6 +30,9 @@ struct Options {
   bool read_only = false;
   bool if_not_exists = false;
   std::uint32_t wait_ms = 10'000;
+  /// For the server that is the origin of a clone.
+  std::string token;
+  std::string ca_file;
 };
 
 }  // namespace braid::local

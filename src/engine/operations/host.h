@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/util/references.h"
+#include "braid/clone.h"
 #include "braid/graph.h"
 #include "braid/progress.h"
 #include "braid/result.h"
@@ -69,6 +70,13 @@ class Host {
   virtual bool cancel_request(std::string_view /*id*/) { return false; }
   /// What the caller wants before the brackets of references (base::with_marker()).
   virtual std::string_view marker() const { return {}; }
+  /// Reaches the origin of a clone with the caller's credentials. A server has none to lend.
+  virtual Result<Origin> connect_origin(const std::string& /*location*/,
+                                        const std::string& /*actor*/, const OpenOptions& /*open*/) {
+    return Error(ErrorCode::unsupported, "a server does not connect to the origin of a clone");
+  }
+  /// Lets other processes use the graph, whose write lock the caller has, while the result lives.
+  virtual std::shared_ptr<void> share(const Graph& /*graph*/) { return nullptr; }
   /// Of marked text, or of an Error.
   auto for_caller(const auto& said) const { return base::with_marker(said, marker()); }
 

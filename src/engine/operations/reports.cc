@@ -304,6 +304,7 @@ Value::Object commit_object(const CommitInfo& info) {
   add(out, "record_hash", info.record_hash);
   add(out, "changes", changes_value(info.changes));
   add(out, "sources", Value::List(info.sources.begin(), info.sources.end()));
+  add(out, "author", text_or_null(info.author));
   return out;
 }
 
@@ -360,9 +361,10 @@ std::string row_text(const RowChange& row, Vectors shown) {
 
 std::string detail_text(const CommitDetail& detail, Vectors shown) {
   Value::Object head = commit_object(detail.info);
-  head.names.pop_back();
-  head.values.pop_back();
+  head.names.resize(head.names.size() - 2);
+  head.values.resize(head.names.size());
   head.values.back() = changes_text(detail.info.changes);
+  if (!detail.info.author.empty()) add(head, "author", detail.info.author);
   if (!detail.info.sources.empty()) add(head, "sources", sources_text(detail.info));
   std::string out = object_lines(head);
   if (!detail.rows.empty() || !detail.schema.empty()) out += '\n';

@@ -127,10 +127,10 @@ TEST(CliReports, ATableOfCommitsFitsATerminalWhateverIsInIt) {
 TEST(CliReports, ACommitForProgramsIsWhole) {
   const QueryResult rows = commit_rows({commit()});
 
-  EXPECT_THAT(rows.columns,
-              ElementsAre("commit", "parents", "version", "position", "sequence", "branch",
-                          "surface", "actor", "principal", "purpose", "key", "authored",
-                          "committed", "content_hash", "record_hash", "changes", "sources"));
+  EXPECT_THAT(rows.columns, ElementsAre("commit", "parents", "version", "position", "sequence",
+                                        "branch", "surface", "actor", "principal", "purpose", "key",
+                                        "authored", "committed", "content_hash", "record_hash",
+                                        "changes", "sources", "author"));
   EXPECT_EQ(rows.rows[0][9], Value());
   EXPECT_EQ(json_line(rows.rows[0][15]),
             "[{\"type\":\"Person\",\"inserted\":3,\"updated\":1,\"deleted\":0},"

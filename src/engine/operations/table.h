@@ -12,8 +12,8 @@
 #define BRAID_OPERATION_GROUPS(X) \
   X(init) X(load) X(source) X(query) X(search) X(multi_graph) X(embed) X(history) X(blame) \
   X(diff) X(backup) X(verify) X(maintenance) X(erase) X(projection) X(projection_reads) \
-  X(export) X(branch) X(merge) X(protection) X(review) X(fence) X(tag) X(kv) X(blob) \
-  X(outbox) X(work) X(job) X(broker) X(series) X(access) X(recovery) X(activity) \
+  X(export) X(branch) X(merge) X(protection) X(review) X(clone) X(fence) X(tag) X(kv) \
+  X(blob) X(outbox) X(work) X(job) X(broker) X(series) X(access) X(recovery) X(activity) \
   X(schema) X(doctor) X(work_step)
 // clang-format on
 

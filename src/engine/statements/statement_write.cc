@@ -18,6 +18,7 @@
 #include "engine/statements/session/deferred_reads.h"
 #include "engine/statements/stored_rows.h"
 #include "query/plan/external_calls.h"
+#include "txn/commit/clone_state.h"
 #include "txn/history/ancestry_index.h"
 #include "txn/history/branches.h"
 #include "txn/write/rehearsal.h"
@@ -248,8 +249,10 @@ Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
   BRAID_ASSIGN(const write::Writer* const writer, core.writer());
   BRAID_ASSIGN(const auto root, core.root());
   request.hash_salt = writer->hash_salt();
-  if (root->branches.visible_count() > 1)
-    request.id_basis = runtime::IdBasis{core.graph(), root->catalogs->first_names()};
+  if (root->branches.has_several()) {
+    BRAID_ASSIGN(auto first_names, commit::first_names_of(*root));
+    request.id_basis = runtime::IdBasis{core.graph(), std::move(first_names)};
+  }
   const bool calls_out = may_block(compiled->statement().relation);
   auto plan = repeatable_plan(options, calls_out ? write::WhenTouched::kPreparedOutside
                                                  : write::WhenTouched::kPreparedAgain);

@@ -13,8 +13,10 @@ namespace {
 constexpr std::uint8_t kBranchEncoding = 1;
 constexpr std::uint8_t kFencedBranchEncoding = 2;
 constexpr std::uint8_t kCatalogBranchEncoding = 3;
+constexpr std::uint8_t kRoleBranchEncoding = 4;
 
 std::uint8_t encoding_of(const Branch& branch) {
+  if (branch.role != Role::kPlain) return kRoleBranchEncoding;
   if (branch.catalog != kFirstCatalog) return kCatalogBranchEncoding;
   return branch.fence.epoch != 0 ? kFencedBranchEncoding : kBranchEncoding;
 }
@@ -71,6 +73,7 @@ Branch fork_of(const Branch& branch) {
   fork.incarnation = {};
   fork.last_sequence = {};
   fork.fence = {};
+  fork.role = Role::kPlain;
   // Of a branch without a commit of its own, the head stands on what that was forked from.
   const bool has_own = branch.head && (branch.forks.empty() ||
                                        branch.head->position > branch.forks.front().position);
@@ -107,7 +110,8 @@ std::string encode(const Branch& branch, const Counters& counters) {
     writer.u64(branch.fence.epoch);
     writer.bytes(branch.fence.token);
   }
-  if (encoding == kCatalogBranchEncoding) writer.u64(branch.catalog.value);
+  if (encoding >= kCatalogBranchEncoding) writer.u64(branch.catalog.value);
+  if (encoding == kRoleBranchEncoding) writer.u8(static_cast<std::uint8_t>(branch.role));
   return std::move(writer).take();
 }
 
@@ -144,8 +148,9 @@ Result<StoredBranch> decode_branch(std::string_view bytes) {
     out.branch.fence.epoch = reader.u64();
     out.branch.fence.token = reader.bytes();
   }
-  if (encoding == kCatalogBranchEncoding) out.branch.catalog.value = reader.u64();
-  if (encoding != encoding_of(out.branch)) reader.fail();
+  if (encoding >= kCatalogBranchEncoding) out.branch.catalog.value = reader.u64();
+  if (encoding == kRoleBranchEncoding) out.branch.role = static_cast<Role>(reader.u8());
+  if (encoding != encoding_of(out.branch) || out.branch.role > Role::kReplica) reader.fail();
   BRAID_TRY(reader.finish("branch record of the state"));
   return out;
 }

@@ -44,6 +44,14 @@ struct Fork {
   friend bool operator==(const Fork&, const Fork&) = default;
 };
 
+/// What a branch has to do with clones (docs/clones.md). The numbers are stored.
+enum class Role : std::uint8_t {
+  kPlain,
+  kOfClone,  ///< a branch that an origin keeps for one of its clones
+  kClone,    ///< main in a clone that writes
+  kReplica,  ///< main in a clone that only reads
+};
+
 struct Branch {
   BranchIncarnation incarnation;
   std::string name;
@@ -63,6 +71,7 @@ struct Branch {
   StoredFence fence = {};
   /// The record that stores the schema of its head.
   Position catalog = kFirstCatalog;
+  Role role = Role::kPlain;
   friend bool operator==(const Branch&, const Branch&) = default;
 };
 

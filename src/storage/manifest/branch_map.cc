@@ -59,6 +59,7 @@ void BranchMap::put(Branch branch) {
     const BranchIncarnation* const present = names_.find(branch.name);
     if (present != nullptr) map.erase(*present);
     if (present == nullptr && !is_hidden(branch.name)) ++visible_count_;
+    if (incarnation == kMainIncarnation) role_ = branch.role;
     names_.put(branch.name, incarnation);
   }
   map.put(incarnation, std::move(branch));

@@ -20,8 +20,11 @@ class BranchMap {
  public:
   std::size_t size() const { return names_.size(); }
   bool empty() const { return names_.empty(); }
-  /// Without tags and merge references.
-  std::size_t visible_count() const { return visible_count_; }
+  /// Whether a write may take part in a merge: there is a second branch, here or in the origin of
+  /// a clone. Tags and merge references do not count.
+  bool has_several() const { return visible_count_ > 1 || role_ == Role::kClone; }
+  /// The role of main, which never changes.
+  Role role() const { return role_; }
 
   /// nullptr if there is none. Valid as long as this map, or a copy of it, is not changed.
   const Branch* find(std::string_view name) const;
@@ -55,6 +58,7 @@ class BranchMap {
   ByIncarnation merge_references_;
   base::PersistentMap<std::string, BranchIncarnation, HashOfName> names_;
   std::size_t visible_count_ = 0;
+  Role role_ = Role::kPlain;
 };
 
 }  // namespace braid::manifest

@@ -28,6 +28,9 @@ inline bool is_hidden(std::string_view branch_name) { return branch_name.starts_
 inline constexpr std::string_view kSourceBranch = "-source";
 inline bool is_of_refresh(std::string_view name) { return name.starts_with(kSourceBranch); }
 
+/// The branch on which a clone picks its commits during a rebase. No user can choose this name.
+inline constexpr std::string_view kRebaseBranch = "-rebase";
+
 inline std::string tag_branch_name(std::string_view tag) {
   return std::string(kTagPrefix).append(tag);
 }

@@ -35,8 +35,8 @@ bool GroupDecision::is_graph_commit(const PreparedChange& change) {
     return mark.kind == table::MarkKind::kOmitted || mark.kind == table::MarkKind::kRefreshed ||
            (mark.kind == table::MarkKind::kSupplied && mark.table == TableId{});
   };
-  return !change.revision.empty() || !change.built.changes.empty() || !change.pins.empty() ||
-         std::ranges::any_of(change.built.marks, decides);
+  return change.is_always_commit || !change.revision.empty() || !change.built.changes.empty() ||
+         !change.pins.empty() || std::ranges::any_of(change.built.marks, decides);
 }
 
 GroupDecision::GroupDecision(const SequencerParts& parts, const SequencerOptions& options,
@@ -348,7 +348,7 @@ table::Image GroupDecision::image_for(const PreparedChange& change) const {
                      heads_.catalogs->at(change.token.catalog),
                      source_,
                      {heads_.layers, &parts_.fragments}};
-  image.set_has_branches(heads_.branches.visible_count() > 1);
+  image.set_has_branches(heads_.branches.has_several());
   return image;
 }
 

@@ -87,6 +87,8 @@ struct PreparedChange {
   std::optional<CommitId> if_commit;
   /// A change without effect leaves a receipt only if the client chose the key.
   bool key_is_callers = false;
+  /// It makes a commit even if it changes nothing.
+  bool is_always_commit = false;
   /// A root's position at which the key is known to have been unused; 0: nobody looked.
   Position key_unused_at;
 

@@ -15,6 +15,7 @@
 #include "storage/table/effects.h"
 #include "txn/commit/branch_change.h"
 #include "txn/commit/checkpoint.h"
+#include "txn/commit/clone_state.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/erasure.h"
 #include "txn/commit/event_index.h"
@@ -353,6 +354,7 @@ Status Replay::apply_created(const log::Record& record) {
   heads_.counters.catalog = record.position;
   manifest::Branch main;
   main.incarnation = kMainIncarnation;
+  main.role = role_of_creation(created.batch);
   main.name = manifest::kMainBranch;
   heads_.branches.put(std::move(main));
   return Unit{};

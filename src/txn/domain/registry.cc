@@ -17,10 +17,10 @@ namespace braid::domain {
 
 commit::DomainSet registered() {
   static const std::array handlers = {
-      blob_handler(),        job_handler(),  kv_handler(),          merge_handler(),
-      outbox_handler(),      work_handler(), series_handler(),      broker_handler(),
-      cross_modal_handler(), sql_handler(),  multi_graph_handler(), review_handler(),
-      fence_handler(),
+      blob_handler(),        job_handler(),   kv_handler(),          merge_handler(),
+      outbox_handler(),      work_handler(),  series_handler(),      broker_handler(),
+      cross_modal_handler(), sql_handler(),   multi_graph_handler(), review_handler(),
+      fence_handler(),       clone_handler(),
   };
   return commit::DomainSet(handlers);
 }

@@ -14,6 +14,7 @@
 #include "storage/table/change_set.h"
 #include "storage/table/large_values.h"
 #include "storage/table/schemaless_row.h"
+#include "txn/commit/clone_state.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/effect_secret.h"
 #include "txn/commit/record_time.h"
@@ -248,6 +249,8 @@ CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCom
   info.position = read.record.position;
   info.principal = batch.context.principal;
   info.actor = signer_of(store, info.principal);
+  if (const std::string author = commit::claimed_author(batch); !author.empty())
+    info.author = signer_of(store, author).value_or(author);
   info.surface = batch.operations.front().surface;
   info.purpose = batch.context.purpose.value_or("");
   info.key = batch.idempotency_key;

@@ -66,7 +66,7 @@ table::Image PrivateFork::image(const std::shared_ptr<const table::SchemaVersion
   std::vector<table::LineageStep> lineage = root_.lineage(parent_);
   lineage.insert(lineage.begin(), {branch_, last()});
   table::Image image{view(), std::move(lineage), version, *this, std::move(pinned)};
-  image.set_has_branches(root_.branches.visible_count() > 1);
+  image.set_has_branches(root_.branches.has_several());
   return image;
 }
 

@@ -59,7 +59,7 @@ table::Image image_of(const Store& store, const std::shared_ptr<const manifest::
   const auto& version = root->catalogs->at(branch.catalog);
   table::Image image{
       root->view(), std::move(lineage), version, store.changes, {root->layers, &store.fragments}};
-  image.set_has_branches(root->branches.visible_count() > 1);
+  image.set_has_branches(root->branches.has_several());
   if (store.rows == nullptr) return image;
   const auto rules = store.row_filter(store, *version);
   if (!branch.head || branch.incarnation == manifest::kMainIncarnation)

@@ -13,6 +13,7 @@
 #include "braid/caller.h"
 #include "storage/table/hidden_references.h"
 #include "storage/table/row_filter.h"
+#include "txn/commit/clone_state.h"
 #include "txn/commit/conditions.h"
 #include "txn/history/branches.h"
 #include "txn/history/topologies.h"
@@ -497,10 +498,11 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   ProgressCounter counter(stages);
   const StepLimits limits = step_limits(writer, options, budget, counter);
   BadRows bad_rows(options, limits);
-  const bool is_alone = root->branches.size() == 1 && !forking;
+  const bool is_alone = root->branches.size() == 1 && !root->branches.has_several() && !forking;
   PlannedRows planned{rows, bad_rows, limits, write_mode_of(options.mode), is_alone, true, refresh};
   planned.folder = writer.options().folder;
-  planned.id_basis = {writer.store().graph, root->catalogs->first_names()};
+  BRAID_ASSIGN(auto first_names, commit::first_names_of(*root));
+  planned.id_basis = {writer.store().graph, std::move(first_names)};
   planned.sources = [&] { return merge::sources_of(writer.store(), {root, branch, image}); };
   BRAID_TRY(read_plan(options, image.schema(), planned));
   BRAID_ASSIGN(

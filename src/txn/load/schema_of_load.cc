@@ -221,7 +221,7 @@ class MigratedBranch {
                       std::make_shared<const table::SchemaVersion>(
                           next, catalog_, root_->catalogs->at(branch_.catalog)),
                       store_.changes, {layers_, &files_});
-    made.set_has_branches(root_->branches.visible_count() > 1);
+    made.set_has_branches(root_->branches.has_several());
     return made;
   }
 

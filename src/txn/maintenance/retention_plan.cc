@@ -9,7 +9,9 @@
 #include <utility>
 
 #include "storage/manifest/hidden_branch.h"
+#include "txn/commit/clone_state.h"
 #include "txn/domain/job/job_record.h"
+#include "txn/history/ancestry.h"
 #include "txn/maintenance/cleanup_cache.h"
 #include "txn/maintenance/kept_versions.h"
 
@@ -43,6 +45,7 @@ class RetentionPlanner {
     }
     BRAID_TRY(hold_merged_commits());
     BRAID_TRY(hold_jobs());
+    BRAID_TRY(hold_unmerged_commits());
     BRAID_TRY(hold_merge_bases());
     for (const Reference& reference : references_) {
       if (!reference.is_needed) plan_.unneeded_references.push_back(*reference.branch);
@@ -200,6 +203,19 @@ class RetentionPlanner {
                              {record.pin.position, record.pin.position}});
       return true;
     });
+  }
+
+  /// A clone sends or picks these commits, and each needs its parent.
+  Status hold_unmerged_commits() {
+    BRAID_ASSIGN(const auto clone, commit::read_clone_state(root_));
+    const auto& head = root_.branch(manifest::kMainIncarnation)->head;
+    if (!clone || !head || clone->merged == head->id) return Unit{};
+    BRAID_ASSIGN(const auto merged, history::find_by_prefix(root_, clone->merged.to_string()));
+    plan_.holds.push_back({Kind::kClone,
+                           "of " + clone->origin,
+                           manifest::kMainIncarnation,
+                           {merged.value_or(*head).position, head->position}});
+    return Unit{};
   }
 
   /// Without a merge reference, and without a merge outside main, every base is a fork point or a

@@ -232,4 +232,15 @@ Status follow_references(Draft& draft) {
   return Unit{};
 }
 
+Status check_references(Draft& draft) {
+  const schema::Bindings* const plan = draft.plan();
+  if (plan == nullptr) return Unit{};
+  BoundDraft rows(draft, *plan);
+  BRAID_TRY(rows.for_each_written([&](const PlanBinder::Link& link, bool is_added) {
+    return rows.binder().check_written(link, is_added);
+  }));
+  BRAID_ASSIGN(const auto missing, rows.binder().edge_changes());
+  return missing.empty() ? Status(Unit{}) : table::edge_of_foreign_key(*missing.front().reference);
+}
+
 }  // namespace braid::merge

@@ -30,5 +30,7 @@ Result<std::optional<Deadlock>> resolve_references(Draft& draft, const MergedTab
 /// Derives the edges for a draft that someone has chosen row by row. `constraint_violation` if it
 /// changes an edge against its foreign key.
 Status follow_references(Draft& draft);
+/// The same for a draft that must have those edges already.
+Status check_references(Draft& draft);
 
 }  // namespace braid::merge

@@ -55,6 +55,13 @@ bool Draft::empty() const {
          std::ranges::all_of(rechecked_sources_, is_empty);
 }
 
+void Draft::clear() {
+  tables_.clear();
+  rechecked_sources_.clear();
+  keys_read_.clear();
+  memory_.release(memory_.bytes());
+}
+
 const schema::Bindings* Draft::plan() const {
   if (schema_.bindings().empty()) return nullptr;
   const auto root = store_.roots.get();

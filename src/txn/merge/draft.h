@@ -85,6 +85,8 @@ class Draft {
   }
   /// Whether it has no rows and no rechecked sources.
   bool empty() const;
+  /// Forgets them, so that a further batch of rows can be checked. The finders stay.
+  void clear();
   /// Makes a concurrent write to a stored table a conflict.
   void depend_on(TableId table) { tables_read_.insert(table); }
 

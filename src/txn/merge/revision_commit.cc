@@ -6,6 +6,7 @@
 #include "braid/caller.h"
 #include "storage/schema/evolution.h"
 #include "storage/schema/vector_models.h"
+#include "txn/commit/clone_state.h"
 #include "txn/commit/conditions.h"
 #include "txn/history/ancestry_index.h"
 #include "txn/merge/bulk_writer.h"
@@ -84,7 +85,8 @@ Status validate_to_head(const write::Writer& writer, commit::PreparedChange& cha
 
 /// A merge repeats the footprints of its source, and a migration changes no value by intent.
 bool has_own_footprint(const PlannedCommit& planned) {
-  return !planned.merge && (planned.migration == nullptr || planned.catalog == nullptr);
+  return !planned.merge && !planned.received &&
+         (planned.migration == nullptr || planned.catalog == nullptr);
 }
 
 /// For a change that is prepared already. Its files count as changes of any row.
@@ -99,10 +101,19 @@ void add_marks(const write::Writer& writer, const PlannedCommit& planned,
   commit::finish_footprint(change, target.image);
 }
 
-/// Moves the files into the change, with their unique entries.
+/// Moves the files into the change, with their unique entries. There may be none.
 Status prepare_files(const write::Writer& writer, const history::Store& store,
                      const std::shared_ptr<const schema::Catalog>& catalog, WrittenMerge& written,
-                     commit::PreparedChange& change) {
+                     const history::CommitView& target, commit::PreparedChange& change) {
+  change.revision.moved_edges = std::move(written.rows.moved_edges);
+  if (written.pins.empty()) {
+    change.build = [&](const table::Image&) -> Result<table::BuiltChanges> {
+      return std::move(written.rows.built);
+    };
+    BRAID_TRY(commit::prepare_inline(change, target.image, writer.env().random));
+    change.build = nullptr;
+    return Unit{};
+  }
   BRAID_ASSIGN(
       change.unique_entries,
       write::sort_unique_entries(store, written.pins, {catalog, &catalog->schema()},
@@ -130,7 +141,7 @@ Result<commit::Outcome> commit_migration(const write::Gateway& gateway,
   if (answered) return *std::move(answered);
   BRAID_TRY(present_head(writer, change));
   BRAID_ASSIGN(WrittenMerge written, migration.write_files(writer, staged.id()));
-  BRAID_TRY(prepare_files(writer, migration.store(), migration.catalog(), written, change));
+  BRAID_TRY(prepare_files(writer, migration.store(), migration.catalog(), written, target, change));
   change.built.footprint = std::move(reads);
   add_marks(writer, planned, target, change);
   BRAID_TRY(relock(writer, lock, change, planned));
@@ -167,16 +178,7 @@ Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::Prepa
   if (write::Rehearsal* const rehearsal = gateway.rehearsal())
     BRAID_TRY(rehearsal->foresee(write::facts_of(write::counts_of(written.rows.totals))));
   if (planned.result != nullptr) planned.result->changes = std::move(written.rows.totals);
-  change.revision.moved_edges = std::move(written.rows.moved_edges);
-  if (written.pins.empty()) {
-    change.build = [&](const table::Image&) -> Result<table::BuiltChanges> {
-      return std::move(written.rows.built);
-    };
-    BRAID_TRY(commit::prepare_inline(change, target.image, writer.env().random));
-    change.build = nullptr;
-  } else {
-    BRAID_TRY(prepare_files(writer, bulk.store(), bulk.catalog(), written, change));
-  }
+  BRAID_TRY(prepare_files(writer, bulk.store(), bulk.catalog(), written, target, change));
   change.built.footprint.tables = bulk.tables_read();
   add_marks(writer, planned, target, change);
   history::CommitView validated = target;
@@ -192,6 +194,14 @@ Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::Prepa
   return staged.commit(change);
 }
 
+void adopt_identity(const ReceivedWrite& received, commit::PreparedChange& change) {
+  change.is_always_commit = received.id.has_value();
+  change.commit_id = received.id.value_or(change.commit_id);
+  change.batch.operations.front().surface = received.surface;
+  change.batch.created_at_ms = received.authored_ms;
+  if (!received.author.empty()) commit::set_claimed_author(change.batch, received.author);
+}
+
 /// Fills in what the change writes, and commits it.
 Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::PreparedChange& change,
                                     PlannedCommit& planned, const history::CommitView& target,
@@ -204,6 +214,7 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
   }
   planned.operations.insert(planned.operations.begin(), requested.begin(), requested.end());
   change.operations = planned.operations;
+  if (planned.received) adopt_identity(*planned.received, change);
   if (planned.trace) change.batch.context.trace_id = planned.trace;
   change.newest_catalog = target.root->catalogs->newest();
   if (planned.catalog != nullptr)

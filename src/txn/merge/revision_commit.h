@@ -21,6 +21,16 @@ namespace braid::merge {
 
 class BulkMerge;
 
+/// A write that was made in another graph. It brings its own marks.
+struct ReceivedWrite {
+  /// It is absent for an idle write. Otherwise there is a commit, even without a change.
+  std::optional<CommitId> id = {};
+  std::string surface = {};
+  std::int64_t authored_ms = 0;
+  /// The pseudonym of the author whom the sender names, if that is not the actor.
+  std::string author = {};
+};
+
 struct PlannedCommit {
   FinishedRows rows = {};
   /// Null if the schema stays.
@@ -45,6 +55,7 @@ struct PlannedCommit {
   std::vector<table::Mark> marks = {};
   /// The `trace_id` of its batch.
   std::optional<std::string> trace = {};
+  std::optional<ReceivedWrite> received = {};
 };
 
 /// Plans on the head of the target branch. Nullopt: nothing is to be written.

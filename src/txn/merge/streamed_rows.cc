@@ -54,6 +54,7 @@ Result<WrittenMerge> StreamedRows::write_files(const write::Writer& writer, cons
   };
   BRAID_ASSIGN(out.rows, produce(append));
   if (files != nullptr) BRAID_TRY(files->finish(out.pins));
+  BRAID_TRY(check_files(out));
   return out;
 }
 

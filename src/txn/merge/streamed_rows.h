@@ -34,6 +34,8 @@ class StreamedRows {
   using ChangeSink = std::function<Status(schema::TypeRef, table::RowChange)>;
   /// Passes the changes to the sink in the order of their tables and ids.
   virtual Result<FinishedRows> produce(const ChangeSink& sink) = 0;
+  /// It is the last step of write_files(), for checks that need the whole result.
+  virtual Status check_files(const WrittenMerge& /*written*/) { return Unit{}; }
 };
 
 }  // namespace braid::merge

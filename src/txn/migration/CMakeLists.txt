@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(migration DEPS util env temporal value schema table history write merge LIBS fmt::fmt)
+braid_layer(migration DEPS util env temporal value schema table commit history write merge LIBS fmt::fmt)

@@ -11,6 +11,7 @@
 #include "base/util/references.h"
 #include "base/util/warnings.h"
 #include "storage/schema/named_syntax.h"
+#include "txn/commit/clone_state.h"
 #include "txn/merge/foreseen_plan.h"
 #include "txn/merge/merge_receipt.h"
 #include "txn/merge/revision_commit.h"
@@ -104,6 +105,8 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
   const Planner plan =
       [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
     const bool is_conversion = is_conversion_to(target, text);
+    if (is_conversion && target.root->branches.role() != manifest::Role::kPlain)
+      return commit::refusal_of_clone(*target.root, "convert a schemaless graph");
     if (is_conversion && !options.convert) {
       return Error(ErrorCode::unsupported, "the graph is schemaless, and this schema is typed")
           .with("remedy", "to convert the graph, use \"<@schema apply <convert>>\""_refs);

@@ -114,7 +114,8 @@ Result<BranchReceipt> change_branch(const Gateway& gateway, std::string_view nam
 }
 
 Result<BranchReceipt> make_branch(const Gateway& gateway, std::string_view name,
-                                  const BranchOptions& options) {
+                                  const BranchOptions& options,
+                                  manifest::Role role = manifest::Role::kPlain) {
   BRAID_ASSERT(gateway.method() == Method::create_branch);
   BRAID_TRY(manifest::check_branch_name(name));
   if (options.fence) {
@@ -127,6 +128,7 @@ Result<BranchReceipt> make_branch(const Gateway& gateway, std::string_view name,
     commit::BranchChange change;
     BRAID_ASSIGN(change.branch, fork_for(gateway.writer(), root, options));
     change.branch.name = name;
+    change.branch.role = role;
     return change;
   };
   return change_branch(gateway, name, options, options.from, plan);
@@ -135,9 +137,9 @@ Result<BranchReceipt> make_branch(const Gateway& gateway, std::string_view name,
 }  // namespace
 
 Result<BranchReceipt> create_branch(const Writer& writer, std::string_view name,
-                                    const BranchOptions& options) {
+                                    const BranchOptions& options, manifest::Role role) {
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::create_branch, who_of(name, options)));
-  return make_branch(gateway, name, options);
+  return make_branch(gateway, name, options, role);
 }
 
 Result<BranchReceipt> create_tag(const Writer& writer, std::string_view name,

@@ -14,7 +14,8 @@ namespace braid::write {
 
 /// Graph::create_branch().
 Result<BranchReceipt> create_branch(const Writer& writer, std::string_view name,
-                                    const BranchOptions& options);
+                                    const BranchOptions& options,
+                                    manifest::Role role = manifest::Role::kPlain);
 
 /// What must happen before a deletion, and after it has succeeded. A retry calls neither.
 struct DeletionSteps {

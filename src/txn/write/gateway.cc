@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/write/gateway.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -12,6 +13,7 @@
 #include "braid/caller.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
+#include "txn/commit/clone_state.h"
 #include "txn/commit/fences.h"
 #include "txn/commit/protection.h"
 #include "txn/history/branches.h"
@@ -78,6 +80,30 @@ Status authorise_scopes(const OpenOptions& opened, const WriteOptions& options,
   return Unit{};
 }
 
+/// A clone takes only the writes that its origin can replay, and a replica takes none. erase()
+/// refuses its own callers.
+Status check_role(const manifest::Root& root, Method method, const WriteOptions& options,
+                  std::span<const DomainRequest> operations) {
+  const manifest::Role role = root.branches.role();
+  if (role == manifest::Role::kPlain || method == Method::receive || method == Method::erase ||
+      traits_of(method).writes == Writes::layers)
+    return Unit{};
+  const bool has_domain_data = std::ranges::any_of(
+      operations, [](const DomainRequest& request) { return request.domain != "cross_modal"; });
+  if (has_domain_data || method == Method::commit)
+    return commit::refusal_of_clone(root, "change data that belongs to no branch");
+  if (manifest::is_of_refresh(options.branch))
+    return commit::refusal_of_clone(root, "refresh a source");
+  const bool is_replayed = method == Method::load || method == Method::mutate ||
+                           method == Method::apply || method == Method::replace ||
+                           method == Method::apply_schema;
+  if (role == manifest::Role::kClone && (is_replayed || options.branch == manifest::kRebaseBranch))
+    return Unit{};
+  return commit::refusal_of_clone(
+      root, fmt::format("run `{}`, because it has one branch and no history of its origin",
+                        traits_of(method).surface));
+}
+
 Result<std::optional<commit::Outcome>> find_kept_outcome(const Writer& writer,
                                                          const manifest::Root& root,
                                                          const commit::MutationBatch& batch) {
@@ -122,6 +148,7 @@ Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
   BRAID_TRY(check_options(options));
   BRAID_TRY(authorise_method(options_.open, method, options));  // G14
   BRAID_TRY(authorise_scopes(options_.open, options, operations));
+  BRAID_TRY(check_role(*store().roots.get(), method, options, operations));
   BRAID_TRY(check_restricted_write(store(), options.caller.get(), method, operations));
   Rehearsal* const rehearsal = rehearsal_of(options);
   if (rehearsal != nullptr) rehearsal->enter(method, options);
@@ -217,7 +244,8 @@ Status Gateway::add_operations(commit::MutationBatch& batch,
     // None of these methods takes operations from a caller.
     if ((request.domain == commit::kReviewDomain && method_ != Method::review &&
          method_ != Method::merge && method_ != Method::join && method_ != Method::delete_branch) ||
-        (request.domain == commit::kFenceDomain && method_ != Method::clear_fence)) {
+        (request.domain == commit::kFenceDomain && method_ != Method::clear_fence) ||
+        (request.domain == commit::kCloneDomain && method_ != Method::receive)) {
       return Error(ErrorCode::denied, "only the engine changes this domain")
           .with("domain", request.domain);
     }

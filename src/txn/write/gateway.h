@@ -70,7 +70,8 @@ enum class Writes : std::uint8_t {
   X(erase, "erase", branches, kErase)                        \
   X(clear_fence, "fence clear", branches, kClearFence)       \
   X(review, "review", domains, kChangeDomain)                \
-  X(join, "join", rows, kChangeRows)
+  X(join, "join", rows, kChangeRows)                         \
+  X(receive, "pull", rows, kChangeRows)
 
 enum class Method : std::uint8_t {
 #define BRAID_METHOD(method, ...) method,

@@ -263,7 +263,8 @@ TEST_F(CliProgram, LogListsCommitsNewestFirst) {
                               "\"principal\":\"principal:sha256:HASH\",\"purpose\":\"talk\","
                               "\"key\":\"ID\",\"authored\":\"TIME\",\"committed\":\"TIME\","));
   EXPECT_THAT(json, HasSubstr("\"changes\":[{\"type\":\"Note\",\"inserted\":1,\"updated\":0,"
-                              "\"deleted\":0}],\"sources\":[\"standard input\"]}]}\n"));
+                              "\"deleted\":0}],\"sources\":[\"standard input\"],"
+                              "\"author\":null}]}\n"));
   EXPECT_EQ(json.find("k1"), std::string::npos);
 }
 

@@ -20,7 +20,8 @@ from transcript import Masks
 from without_row import COMMANDS_WITHOUT_ROW, listed
 
 # An operation that no scenario runs, by the reason.
-NOT_RUN = {"it creates the graph that the other steps use": ["init"]}
+NOT_RUN = {"it creates the graph that the other steps use": ["init"],
+           "they need a clone; the files clones_test.py run them": ["clone", "pull", "push"]}
 
 # A transaction cannot know these before its commit.
 ASSIGNED_BY_COMMIT = {"commit", "version", "scope_version", "sequence", "key_valid_until"}

@@ -22,6 +22,7 @@ ENDPOINTS_WITHOUT_ROW = {
                      "rollback")],
     "they concern several graphs, or the server's list of them": [
         "multi_graph", "multi_graph_recover", "graphs_delete"],
+    "they carry the streams of clone, pull and push": ["clones_fetch", "clones_exchange"],
     "it carries the messages of `braid mcp`": ["mcp_session"],
 }
 PROCEDURES_WITHOUT_ROW = {

@@ -16,6 +16,8 @@ from transcript import Masks, Step, factored
 COMMANDS_WITHOUT_SUCCESS = {"activity cancel": "it needs a request that is running"}
 ROUTES_WITHOUT_SUCCESS = {
     "command_activity_cancel": COMMANDS_WITHOUT_SUCCESS["activity cancel"],
+    "clones_fetch": "its body is binary; tests/server/routes/clones_test.py calls it",
+    "clones_exchange": "the same",
     "mcp_session": "only `braid mcp` calls it, on the local socket; cli/conventions.txt does so",
     "resource_metadata": "it needs an issuer; tests/server/routes/sign_in_test.py has one",
     "resource_metadata_mcp": "the same",

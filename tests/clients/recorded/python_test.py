@@ -78,7 +78,8 @@ class Package(PythonCase):
             for name, value in public_members()))
 
     def test_every_public_function_is_recorded(self) -> None:
-        called = self.check("python/graph") | self.check("python/requests")
+        called = set().union(*(self.check(f"python/{name}")
+                               for name in ("graph", "requests", "clones")))
         functions = {name: getattr(value, "fget", value) for name, value in public_members()}
         self.assertEqual(CONVERSIONS, {  # the class Frames records these
             name for name, function in functions.items()

@@ -98,6 +98,7 @@ class Authorisation : public testing::Test {
       case Method::review: return code_of(review::protect(graph, {}, by_ada<WriteOptions>()));
       case Method::join:
         return unless_not_found(code_of(review::join(graph, {"gone"}, by_ada<WriteOptions>())));
+      case Method::receive: return code_of(core_->enter(method, by_ada<WriteOptions>()));
     }
     return ErrorCode::internal;
   }
@@ -125,7 +126,7 @@ TEST_F(Authorisation, EachMethodAsksOnceForItsPermission) {
           {"ada", Permission::kDeleteBranch, "x"},    {"ada", Permission::kOptimize, ""},
           {"ada", Permission::kCleanup, ""},          {"ada", Permission::kErase, ""},
           {"ada", Permission::kClearFence, "main"},   {"ada", Permission::kChangeDomain, ""},
-          {"ada", Permission::kChangeRows, "main"}}));
+          {"ada", Permission::kChangeRows, "main"},   {"ada", Permission::kChangeRows, "main"}}));
 }
 
 // G14

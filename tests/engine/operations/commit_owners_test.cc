@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "braid/clone.h"
 #include "braid/erase.h"
 #include "braid/fence.h"
 #include "braid/graph.h"
@@ -57,6 +58,7 @@ bool denies(Graph graph, Method method) {
     case Method::clear_fence: return is_denied(clear_fence(graph, {.branch = "main"}));
     case Method::review: return is_denied(review::open(graph, {.source = "side", .title = "t"}));
     case Method::join: return is_denied(review::join(graph, {"side"}, {}));
+    case Method::receive: return is_denied(pull(graph, origin_at(graph)));
   }
   return false;
 }

@@ -12,6 +12,8 @@ import hashlib
 import json
 import typing
 
+import clone_stream
+
 CANARY = "canary"
 SCHEMA = """
 node Doc {
@@ -98,6 +100,8 @@ READS = [
     read("command_branch_merge_base", source="edited"),
     read("command_blob_stat_property", kind="node", **HIDDEN_BLOB),
     rows("export"), rows("command_export"), rows("command_export", type=["Cites"], format="csv"),
+    rows("clones_fetch", _body=clone_stream.first_request(clone_stream.FETCH),
+         _headers=clone_stream.HEADERS),
     read("schema"), read("snapshot"), read("command_schema_show"),
     read("command_schema_propose"),
     read("command_schema_plan", schema=WIDER_SCHEMA),
@@ -133,6 +137,8 @@ WRITES = [
     case("of_actor", "command_source_inputs"), write("command_source_drop", name="docs"),
     write("load_ndjson", _body=json.dumps(doc("c")).encode()),
     write("load_file", type="Doc", _body=b"name,owner\nd,restricted\n"),
+    write("clones_exchange", _body=clone_stream.first_request(clone_stream.START),
+          _headers=clone_stream.HEADERS),
     write("blobs_put", **OPEN_BLOB, _body=b"bytes"), write("blobs_clear", **OPEN_BLOB),
     write("command_blob_put_property", kind="node", **OPEN_BLOB, file="bytes"),
     write("command_blob_clear_property", kind="node", **OPEN_BLOB),

@@ -10,7 +10,7 @@ from server_case import BRAID, ServerCase
 IN_CLIENT = ("init", "shell", "work run", "schema infer", "lint", "version", "completion", "manual",
              "help", "serve", "studio", "mcp", "policy", "identity", "cluster", "queries",
              "copy", "backup", "backups", "restore", "repair",
-             "transaction run", "transaction recover", "refresh")
+             "transaction run", "transaction recover", "refresh", "clone", "pull", "push")
 FRAMES = {"Content-Type": "application/vnd.braid.command"}
 
 

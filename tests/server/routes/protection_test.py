@@ -37,9 +37,9 @@ NO_COMMIT = {
         "outbox_rewind", "outbox_delete", "work_claim", "work_prune", "job_delete",
         "broker_consume"))}
 # These need more than one request to reach a commit. See protection_tools_test.py, and for a held
-# branch engine/multi_graph/recovery_test.py.
+# branch engine/multi_graph/recovery_test.py. For a push, see clients/python/clones_test.py.
 ELSEWHERE = {"command_embed", "command_work_step", "cluster_deploy", "multi_graph_recover",
-             "command_transaction_settle", "command_branch_join"}
+             "command_transaction_settle", "command_branch_join", "clones_exchange"}
 MANY = 5000  # rows that are written to data files
 
 

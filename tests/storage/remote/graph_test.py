@@ -66,6 +66,21 @@ class OnEveryBackEnd:
         self.assertEqual(sorted(keys), ["a", "b"])
         self.verify()
 
+    def test_a_clone_and_a_replica_exchange_commits_with_the_graph(self):
+        self.create()
+        origin = self.graph
+        for words in ["laptop"], ["mirror", "--read-only"]:
+            self.assertEqual(self.run_program([BRAID, "clone", origin, *words]).returncode, 0)
+        self.load_many()
+        self.graph = self.folder / "laptop"
+        self.mutate("main", insert("offline"))
+        self.braid("pull"), self.braid("push")
+        self.graph = self.folder / "mirror"
+        self.braid("pull")
+        for self.graph in self.folder / "laptop", self.folder / "mirror", origin:
+            self.assertEqual(self.query(COUNT), [(5004,)])
+        self.verify()
+
     @extended
     def test_tour(self):
         self.environment["PATH"] = os.path.dirname(BRAID) + os.pathsep + os.environ["PATH"]
@@ -274,6 +289,9 @@ class PostgresTest(OnEveryBackEnd, SharedCase):
         self.graph = postgres.url(self.name) + "&password=hunter2"
         output = str(self.refused("not_found", "log")) + self.braid("init --schema -", data=SCHEMA)
         output += self.braid("mutate -e", insert("a")) + self.braid("doctor")
+        output += self.run_program([BRAID, "clone", self.graph, "laptop"]).stdout.decode()
+        output += str([file.read_bytes() for file in self.folder.glob("laptop/log/*")])
+        self.assertIn("pulled", output)
         self.assertNotIn("hunter2", output + str(postgres.log_entries(self.name)))
 
 

@@ -80,7 +80,7 @@ class Target {
     if (arguments.has(kServer)) {
       Arguments with_url = arguments;
       with_url.set(ops::kGraphArgument, {arguments.text(kServer)});
-      BRAID_ASSIGN(target.server_, remote::Endpoint::of_url(with_url));
+      BRAID_ASSIGN(target.server_, remote::endpoint_of_url(with_url));
       return target;
     }
     BRAID_ASSIGN(const std::string path,

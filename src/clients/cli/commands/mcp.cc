@@ -109,7 +109,7 @@ Status Relay::prepare() {
   session_ = {arguments.text(ops::kActor), arguments.has(kReadOnly)};
   if (arguments.has(kTools)) session_.tools = arguments.text(kTools);
   if (ops::is_server_url(path_)) {
-    BRAID_ASSIGN(url_, remote::Endpoint::of_url(arguments));
+    BRAID_ASSIGN(url_, remote::endpoint_of_url(arguments));
     return Unit{};
   }
   BRAID_TRY(ops::embedding_from_environment());

@@ -44,7 +44,7 @@ Result<Descriptions> queries_in_files(const Context& context) {
 Result<Descriptions> queries_in_server(const Arguments& arguments) {
   auto server = remote::Endpoint::of_directory(ops::graph_of(arguments));
   if (ops::is_server_url(ops::graph_of(arguments))) {
-    BRAID_ASSIGN(server, remote::Endpoint::of_url(arguments));
+    BRAID_ASSIGN(server, remote::endpoint_of_url(arguments));
   }
   if (!server)
     return Error(ErrorCode::bad_request,

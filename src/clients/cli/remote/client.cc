@@ -32,7 +32,7 @@ Result<std::optional<Endpoint>> endpoint_of(const Arguments& arguments) {
   const std::string graph = ops::graph_of(arguments);
   if (!arguments.operation().is_served()) return std::optional<Endpoint>();
   if (ops::is_server_url(graph)) {
-    BRAID_ASSIGN(Endpoint endpoint, Endpoint::of_url(arguments));
+    BRAID_ASSIGN(Endpoint endpoint, endpoint_of_url(arguments));
     BRAID_TRY(endpoint.resolve_name());
     return std::optional(std::move(endpoint));
   }
@@ -42,7 +42,7 @@ Result<std::optional<Endpoint>> endpoint_of(const Arguments& arguments) {
   if (reads_directory || (arguments.session != nullptr && arguments.session->has_writer()))
     return std::optional<Endpoint>();
   if (auto server = Endpoint::of_directory(graph)) return server;
-  return Endpoint::of_holder(arguments);
+  return endpoint_of_holder(arguments);
 }
 
 class RemoteCommand {

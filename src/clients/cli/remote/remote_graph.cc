@@ -64,7 +64,7 @@ Result<QueryResult> run_cypher(const Context& context, const std::string& branch
 
 Result<Value::Object> create_graph(const Context& context, const std::string& schema,
                                    bool if_not_exists) {
-  BRAID_ASSIGN(const Endpoint endpoint, Endpoint::of_url(context.arguments()));
+  BRAID_ASSIGN(const Endpoint endpoint, endpoint_of_url(context.arguments()));
   if (endpoint.graph_name.empty()) {
     return Error(ErrorCode::bad_request, "the URL does not name the new graph")
         .with("remedy", "write " + endpoint.origin + "/graphs/NAME");

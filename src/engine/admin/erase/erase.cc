@@ -6,14 +6,25 @@
 #include "engine/admin/erase/eraser.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
+#include "txn/commit/clone_state.h"
 
 namespace braid {
+namespace {
+
+Status refuse_in_clone(engine::GraphCore& core) {
+  BRAID_ASSIGN(const auto root, core.root());
+  if (root->branches.role() == manifest::Role::kPlain) return Unit{};
+  return commit::refusal_of_clone(*root, "erase, because its origin would keep the data");
+}
+
+}  // namespace
 
 Result<EraseReport> erase(Graph& graph, const EraseOptions& options) {
   const engine::Permit permit(graph);
   return permit.run({engine::need::action({.action = Action::kReclaim, .method = "erase"}),
                      engine::need::action({Action::kAdmin})},
-                    [&](engine::GraphCore& core) {
+                    [&](engine::GraphCore& core) -> Result<EraseReport> {
+                      BRAID_TRY(refuse_in_clone(core));
                       return engine::Eraser::erase_from(core, *permit.options(options));
                     });
 }

@@ -11,7 +11,8 @@ namespace braid::engine::transfer {
 
 Result<CopyReport> create_staged_graph(const std::string& destination, std::string_view schema,
                                        const std::string& actor, const CopyOptions& options,
-                                       const std::function<Status(Graph&)>& fill) {
+                                       const std::function<Status(Graph&)>& fill,
+                                       const Descent* descent) {
   BRAID_TRY(check_destination(destination, options));
   env::Env& machine = env::real_env();
   BRAID_ASSIGN(const StorageOptions storage, shared::with_defaults(options.open.storage));
@@ -23,7 +24,7 @@ Result<CopyReport> create_staged_graph(const std::string& destination, std::stri
   Result<CopyReport> report = [&]() -> Result<CopyReport> {
     InitOptions init;
     init.actor = actor;
-    BRAID_ASSIGN(Graph graph, init_graph(path, schema, init, options.open));
+    BRAID_ASSIGN(Graph graph, init_graph(path, schema, init, options.open, descent));
     BRAID_TRY(fill(graph));
     return copy_graph(graph, destination, options);
   }();

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "braid/backup.h"
-#include "braid/graph.h"
+#include "engine/core/handles.h"
 
 namespace braid::engine::transfer {
 
@@ -17,6 +17,7 @@ namespace braid::engine::transfer {
 /// copy_graph(); a graph at the destination is reported before `fill` runs.
 Result<CopyReport> create_staged_graph(const std::string& destination, std::string_view schema,
                                        const std::string& actor, const CopyOptions& options,
-                                       const std::function<Status(Graph&)>& fill);
+                                       const std::function<Status(Graph&)>& fill,
+                                       const Descent* descent = nullptr);
 
 }  // namespace braid::engine::transfer

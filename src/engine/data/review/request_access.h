@@ -44,6 +44,10 @@ Result<Receipt> commit_review(const Permit& permit, GraphCore& core, const Domai
                               const WriteOptions& options,
                               const std::function<Status(Value::Object& arguments)>& complete = {});
 
+/// Submits the commit that a merge into the request's source has left, if the target has a queue.
+Status submit_updated(const Permit& permit, GraphCore& core, const domain::StoredRequest& request,
+                      const MergeResult& update, const MergeOptions& options);
+
 /// Advances the merge queue after a write that has succeeded, unless that was only rehearsed. The
 /// write stands if the queue fails, which leaves its requests for the next time.
 template <class T>

@@ -144,35 +144,6 @@ struct RequestUpdate {
   }
 };
 
-/// Submits the commit that an update has left, if the target has a queue.
-Status submit_updated(const engine::Permit& permit, engine::GraphCore& core,
-                      const domain::StoredRequest& request, const MergeResult& update,
-                      const MergeOptions& options) {
-  BRAID_ASSIGN(const auto root, core.root());
-  BRAID_ASSIGN(const auto protection,
-               domain::read_protection(engine::review_entries(*root), request.target_branch));
-  if (!update.receipt || !protection || protection->conditions.empty() ||
-      (options.caller != nullptr && options.caller->rehearsal != nullptr))
-    return Unit{};
-  const manifest::Branch* const source = root->branch(request.source_branch);
-  const std::optional<CommitId> head =
-      source != nullptr ? history::info_of(*source).commit : std::nullopt;
-  WriteOptions own;
-  own.actor = options.actor;
-  const auto submitted = engine::commit_review(
-      permit, core,
-      domain::request_operation(
-          "submit", request.number,
-          columnar::make_fields(
-              {{"commit",
-                domain::commit_argument(update.receipt->commit ? update.receipt->commit : head)}})),
-      own);
-  // The request has ended or moved since, as it may have before a retry.
-  if (submitted || submitted.error().code() == ErrorCode::precondition_failed) return Unit{};
-  return base::after_commit("the request is updated, but not submitted to the queue",
-                            submitted.error());
-}
-
 std::string identity_of_discard(const Discard& what) {
   base::ByteWriter out;
   out.raw("discard");
@@ -272,7 +243,7 @@ Result<MergeResult> update(Graph& graph, std::uint64_t number,
         fmt::format("update {} {}", number, commit ? commit->to_string() : "");
     BRAID_ASSIGN(MergeResult result, commit_to_source(core, write::Method::merge, identity, own,
                                                       RequestUpdate{number, commit, own}));
-    BRAID_TRY(submit_updated(permit, core, request, result, own));
+    BRAID_TRY(engine::submit_updated(permit, core, request, result, own));
     return result;
   };
   return engine::then_advance(graph, permit.run({need::any_branch()}, work));
@@ -319,3 +290,34 @@ Result<MergeResult> join(Graph& graph, const Join& what, const WriteOptions& opt
 }
 
 }  // namespace braid::review
+
+namespace braid::engine {
+
+Status submit_updated(const Permit& permit, GraphCore& core, const domain::StoredRequest& request,
+                      const MergeResult& update, const MergeOptions& options) {
+  BRAID_ASSIGN(const auto root, core.root());
+  BRAID_ASSIGN(const auto protection,
+               domain::read_protection(review_entries(*root), request.target_branch));
+  if (!update.receipt || !protection || protection->conditions.empty() ||
+      (options.caller != nullptr && options.caller->rehearsal != nullptr))
+    return Unit{};
+  const manifest::Branch* const source = root->branch(request.source_branch);
+  const std::optional<CommitId> head =
+      source != nullptr ? history::info_of(*source).commit : std::nullopt;
+  WriteOptions own;
+  own.actor = options.actor;
+  const auto submitted = commit_review(
+      permit, core,
+      domain::request_operation(
+          "submit", request.number,
+          columnar::make_fields(
+              {{"commit",
+                domain::commit_argument(update.receipt->commit ? update.receipt->commit : head)}})),
+      own);
+  // The request has ended or moved since, as it may have before a retry.
+  if (submitted || submitted.error().code() == ErrorCode::precondition_failed) return Unit{};
+  return base::after_commit("the request is updated, but not submitted to the queue",
+                            submitted.error());
+}
+
+}  // namespace braid::engine

@@ -12,6 +12,7 @@
 #include "engine/core/shared_graph.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/groups/clone.h"
 #include "engine/operations/table.h"
 #include "query/lang/gq/ir/expression.h"
 #include "query/lang/gq/lexer.h"
@@ -61,6 +62,11 @@ Status run_doctor(Call& call) {
   BRAID_ASSIGN(const std::uint64_t ahead_ms, engine::commit_time_ahead_ms(opened));
   report.names.emplace_back("commit_time_ahead_ms");
   report.values.emplace_back(ahead_ms);
+  BRAID_ASSIGN(const std::optional<CloneStatus> clone, clone_status(opened));
+  if (clone) {
+    report.names.emplace_back("clone");
+    report.values.emplace_back(clone_group::status_object(*clone));
+  }
   report.names.emplace_back("limits");
   report.values.push_back(limits());
   return call.reply(report);

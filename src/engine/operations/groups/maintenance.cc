@@ -20,6 +20,11 @@ constexpr Field kKeep =
     positive_field("keep", "N", "Keep the last N commits of each branch readable");
 constexpr Field kOlderThan =
     duration_field("older_than", "Expire history older than this, such as 30d, 12h, 45m or 10s");
+constexpr Field kIdleClones =
+    duration_field(
+        "idle_clones",
+        "When history expires, delete the branches of clones that have been idle this long")
+        .with_default("30d");
 constexpr Field kPreview =
     flag_field("dry_run", "Change nothing; only list what would hold data back");
 
@@ -93,6 +98,8 @@ Status run_cleanup(Call& call) {
   CleanupOptions retention;
   retention.keep_commits = call.arguments().number(kKeep);
   retention.older_than_ms = duration_of(call.arguments().text(kOlderThan));
+  retention.idle_clones_ms =
+      duration_of(call.arguments().text(kIdleClones)).value_or(retention.idle_clones_ms);
   retention.dry_run = call.arguments().has(kPreview);
   if (retention.dry_run) {
     return call.write_graph([&](Graph& graph) -> Status {
@@ -133,7 +140,7 @@ void declare(Operations& table) {
       {.name = "cleanup",
        .summary = "Expire old history and delete data that is no longer needed",
        .examples = {"braid cleanup shop.braid --older-than 30d --yes"},
-       .fields = fields(kGraph, kKeep, kOlderThan, kPreview,
+       .fields = fields(kGraph, kKeep, kOlderThan, kIdleClones, kPreview,
                         kYes.with_help("Allow history to be deleted permanently"), kLockFields),
        .access = {{kReclaim}, {"cleanup"}},
        .run = run_cleanup,

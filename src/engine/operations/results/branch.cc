@@ -51,6 +51,17 @@ constexpr Member kBranchMerged[] = {{"branch", kText, "This branch is the target
                                     with(kMergeResult)};
 constexpr Member kReverted[] = {with(kMergeResult), with(kOpenedRequest), with(kUndone)};
 
+constexpr Member kCloned[] = {with(kCloneStatus), kTypeChanges};
+constexpr Member kTransferred[] = {
+    {"outcome", kText,
+     "The outcome is already_up_to_date, fast_forward, merged, proposed or conflicts."},
+    {"request", maybe(kInteger), "The clone's merge request has this number."},
+    {"sent", kInteger, "The origin has replayed this many commits of the clone."},
+    kUnmerged,
+    with(kMergedCommits),
+    with(kMergeReport),
+    maybe_with(kReceipt)};
+
 constexpr Member kUnresolved{"unresolved", kInteger, "This many conflicts have no resolution yet."};
 
 constexpr Member kPending[] = {
@@ -248,6 +259,11 @@ constexpr Declaration kDeclared[] = {
     {"branch join", kOne,
      "Returns the joined pairs of rows, with the receipt of the commit unless it is a dry run.",
      kJoined},
+    {"clone", kOne, "Returns an object that describes the new clone.", kCloned},
+    {"pull", kOne, "Returns the outcome, with the changes and the receipt of the clone's commit.",
+     kTransferred},
+    {"push", kOne, "Returns the outcome, with the changes and the receipt of the origin's commit.",
+     kTransferred},
     {"branch protect", kOne, "Returns the new protection, with the receipt of the write.",
      kProtected},
     {"branch unprotect", kOne, "Returns the receipt of the write.", kUnprotected},

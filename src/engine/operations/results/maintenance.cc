@@ -228,6 +228,7 @@ constexpr Member kDiagnosis[] = {
     {"archive_bytes", nullable(kInteger), "The archived log takes this many bytes."},
     {"commit_time_ahead_ms", kInteger,
      "The times of commits are this many milliseconds ahead of this machine's clock."},
+    {"clone", maybe(kObject), "If the graph is a clone, this describes its origin.", kCloneStatus},
     {"limits", kObject, "These limits are in effect.", kLimits}};
 
 constexpr Declaration kDeclared[] = {

@@ -125,7 +125,10 @@ inline constexpr Member kCommitInfo[] = {
      "The rows of the branch have this hash after the commit, if one is recorded."},
     {"record_hash", kText, "This hash links the commit into the audit chain."},
     kTypeChanges,
-    {"sources", kTexts, "A load has read the sources with these names or locations."}};
+    {"sources", kTexts, "A load has read the sources with these names or locations."},
+    {"author", nullable(kText),
+     "A clone has named this author for a commit that the actor pushed; nobody has verified the "
+     "name."}};
 
 inline constexpr Member kEndsAndLabels[] = {
     {"from", maybe(kText), "The edge starts at the node with this id."},
@@ -250,6 +253,19 @@ inline constexpr Member kMergedCommits[] = {
 
 inline constexpr Member kMergeResult[] = {kMergeOutcome, kWasDryRun, with(kMergedCommits),
                                           with(kMergeReport), maybe_with(kReceipt)};
+
+inline constexpr Member kUnmerged{
+    "unmerged", kInteger, "As far as the clone knows, its target lacks this many of its commits."};
+inline constexpr Member kCloneStatus[] = {
+    {"origin", kText, "The origin has this location."},
+    {"branch", kText, "The clone copies this branch of the origin, which is its target."},
+    {"name", nullable(kText),
+     "The clone's branches in the origin begin with this name; it is null for a replica."},
+    {"replica", kFlag, "If true, only a pull changes the clone."},
+    {"pinned", kFlag, "If true, the replica stays at its commit."},
+    {"base", nullable(kText), "This is the newest commit of the origin that the clone has."},
+    {"pulled", kTime, "The clone last downloaded changes at this time."},
+    kUnmerged};
 
 inline constexpr Member kOpenedRequest[] = {
     {"request", maybe(kInteger),

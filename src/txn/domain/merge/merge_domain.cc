@@ -6,6 +6,7 @@
 
 #include "base/util/coding.h"
 #include "base/value/fields.h"
+#include "txn/commit/clone_state.h"
 #include "txn/domain/arguments.h"
 
 namespace braid::domain {
@@ -13,9 +14,12 @@ namespace {
 
 constexpr const char* kMergeDomain = "merge";
 
-class MergeHandler final : public commit::DomainHandler {
+/// Each field of an effect sets the entry of its name.
+class NamedValues final : public commit::DomainHandler {
  public:
-  std::string_view name() const override { return kMergeDomain; }
+  NamedValues(std::string_view name, std::string_view reader) : name_(name), reader_(reader) {}
+
+  std::string_view name() const override { return name_; }
   commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
 
   Status validate(const DomainRequest& request) const override {
@@ -43,14 +47,24 @@ class MergeHandler final : public commit::DomainHandler {
 
   Result<QueryResult> read(const DomainRequest& request,
                            const commit::DomainView& /*view*/) const override {
-    return unknown_operation(request).with("remedy", "use Graph::pending_merge()");
+    return unknown_operation(request).with("remedy", "use " + std::string(reader_));
   }
+
+ private:
+  std::string_view name_;
+  /// The function that reads the values.
+  std::string_view reader_;
 };
 
 }  // namespace
 
 const commit::DomainHandler* merge_handler() {
-  static const MergeHandler handler;
+  static const NamedValues handler(kMergeDomain, "Graph::pending_merge()");
+  return &handler;
+}
+
+const commit::DomainHandler* clone_handler() {
+  static const NamedValues handler(commit::kCloneDomain, "clone_status()");
   return &handler;
 }
 

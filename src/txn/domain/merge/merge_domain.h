@@ -10,6 +10,8 @@
 namespace braid::domain {
 
 const commit::DomainHandler* merge_handler();
+/// The domain `clone` stores named values in the same way (txn/commit/clone_state.h).
+const commit::DomainHandler* clone_handler();
 
 /// Sets the values; null removes one.
 DomainRequest set_merge_state(BranchIncarnation target, Value::Object values);
