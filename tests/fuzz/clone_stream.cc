@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// An input that begins with "B" is a stream, whose checksums are also tried repaired. Any other is
-// a list of edits to the frames of a real push or pull, after which both graphs must verify.
+// An input is a stream, whose checksums are also tried repaired. After a first byte below kModes,
+// it is a list of edits to the frames of a real push or pull, after which the origin must verify.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -15,9 +15,18 @@
 
 namespace {
 
-using namespace braid;
-using namespace braid::clone_test;
+namespace base = braid::base;
+namespace clones = braid::clones;
+using braid::ErrorCode;
+using braid::Graph;
+using braid::clone_test::Frames;
+using braid::clone_test::frames_of;
+using braid::clone_test::stream_of;
+using braid::clone_test::Tamper;
+using braid::clone_test::tampered;
+using braid::clone_test::write_cypher;
 
+constexpr std::uint8_t kModes = 4;
 constexpr std::string_view kFuzzedSchema = R"(
 node Shop { name: String @key  n: I64?  code: String? @unique  tags: [String]?  v: Vector(2)? }
 node Part { data: Blob?  doc: Json?  day: Date?  kind: enum(a, b)? }
@@ -77,7 +86,7 @@ void transfer_edited(std::uint8_t mode, std::string_view edits) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view input(reinterpret_cast<const char*>(data), size);
-  if (input.empty() || input.front() == 'B') {
+  if (input.empty() || data[0] >= kModes) {
     read_stream(input);
     read_stream(stream_of(frames_of(input)));
   } else {

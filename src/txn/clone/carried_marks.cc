@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "storage/schema/evolution.h"
 #include "storage/table/commit_footprint.h"
 #include "txn/history/reach.h"
 #include "txn/history/source_trace.h"

@@ -209,15 +209,15 @@ Status ReceivedRows::check_small() {
 Status ReceivedRows::check_files(const merge::WrittenMerge& written) {
   constexpr std::uint64_t kBatchBytes = std::uint64_t{4} << 20U;
   if (!input_.is_checked) return Unit{};
-  history::PrivateFork fork(store_, *target_.root, target_.branch);
-  const table::RecordPlace place = fork.add_record({}, schema_);
+  history::PrivateFork ahead(store_, *target_.root, target_.branch);
+  const table::RecordPlace place = ahead.add_record({}, schema_);
   auto version = target_.root->catalogs->at(target_.branch.catalog);
   if (catalog_ != version->catalog)
     version = std::make_shared<const table::SchemaVersion>(place.position, catalog_, version);
   std::vector<state::StateWrite> moves;
   commit::append_moved_edges(written.rows.moved_edges, place, moves);
-  fork.add_entries(moves);
-  const table::Image result = fork.image(
+  ahead.add_entries(moves);
+  const table::Image result = ahead.image(
       version,
       {target_.root->layers->with(place.position, place.branch, written.pins), &store_.fragments});
   // The result has no unique entries for the written rows, so their tuples are sorted.

@@ -46,7 +46,8 @@ def head(graph):
 def content(graph, with_ids=True):
     """The lines of the schema and the rows, in no order."""
     name = "elementId({0})" if with_ids else "coalesce(properties({0}).name, properties({0}).code)"
-    rows = graph.query(f"MATCH (x) RETURN [labels(x), {name.format('x')}], properties(x)").fetchall()
+    rows = graph.query(f"MATCH (x) RETURN [labels(x), {name.format('x')}], "
+                       "properties(x)").fetchall()
     rows += graph.query(f"MATCH (a)-[x]->(b) RETURN [{name.format('a')}, type(x), "
                         f"{name.format('b')}, {name.format('x')}], properties(x)").fetchall()
     return collections.Counter(

@@ -189,7 +189,8 @@ class Equations(FolderCase):
         for count in 100, 20_000:
             origin = self.enterContext(new_origin(self.folder / f"g{count}", self.is_typed))
             origin.load([{"name": str(n), "seen": 0} for n in range(count)], "Shop")
-            ann = self.enterContext(braid.clone(self.folder / f"g{count}", self.folder / f"{count}"))
+            ann = self.enterContext(
+                braid.clone(self.folder / f"g{count}", self.folder / f"ann{count}"))
             ann.execute("CREATE (:Shop {name: 'own'})")
             origin.execute("MATCH (s:Shop) WHERE s.name IN [n IN range(1, 50) | toString(n)] "
                            "SET s.seen = 1")

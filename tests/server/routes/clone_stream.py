@@ -24,6 +24,7 @@ def first_request(step):
     members = [step, "", "main", "clones/test", "test", 0, 0, "", "", 0, 0, 0, 0, 0, 0, ""]
     stream, checksum = b"BRAIDCLN\1", 0
     for kind, payload in (ord("M"), b"".join(map(cell, members))), (ord("Z"), b""):
-        checksum = xxh3(payload, ctypes.c_size_t(len(payload)), ctypes.c_uint64(checksum + kind)).low
+        seed = ctypes.c_uint64(checksum + kind)
+        checksum = xxh3(payload, ctypes.c_size_t(len(payload)), seed).low
         stream += struct.pack("<BI", kind, len(payload)) + payload + struct.pack("<Q", checksum)
     return stream

@@ -91,7 +91,8 @@ class ServedClones(IdentityCase):
 
     def test_a_replica_needs_the_right_to_export(self):
         self.start_origin(rules=[{"id": "read", "allow": {"actors": "*", "actions": ["read"]}}])
-        self.assertEqual(self.run_as("bob", "clone", self.url, "mirror", status=1)["code"], "denied")
+        refusal = self.run_as("bob", "clone", self.url, "mirror", status=1)
+        self.assertEqual(refusal["code"], "denied")
 
     def test_a_replica_has_only_the_rows_that_the_rules_show(self):
         def rules(where):

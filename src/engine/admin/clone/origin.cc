@@ -172,7 +172,7 @@ class OriginCall {
           .with("request", open)
           .with("remedy", "have the request merged or closed, and then pull again");
     }
-    BRAID_ASSIGN(const std::string twin, twins_.fork(request_.branch));
+    BRAID_ASSIGN(const std::string twin, twins_.begin_at(request_.branch));
     BRAID_TRY(twins_.delete_others(twin));
     BRAID_ASSIGN(CommitView to, describe(twin));
     download_ = {std::nullopt, std::move(to)};

@@ -30,9 +30,9 @@ Error erasures_go_on() {
 Error origin_was_restored() {
   return Error(ErrorCode::history_reclaimed,
                "the origin lacks commits that the clone has, as after a restore from a backup")
-      .with(
-          "remedy",
-          "save what you need with \"<@export>\", and run \"<@pull <rebase>>\", which keeps only the commits that the origin has never merged"_refs);
+      .with("remedy",
+            "save what you need with \"<@export>\", and run \"<@pull <rebase>>\", which keeps only "
+            "the commits that the origin has never merged"_refs);
 }
 
 bool overrules_clone(const MergeResult& pull) {

@@ -59,7 +59,7 @@ Status Twins::remove(const std::string& name) {
   return Unit{};
 }
 
-Result<std::string> Twins::fork(const std::string& from) {
+Result<std::string> Twins::begin_at(const std::string& from) {
   BRAID_ASSIGN(std::string name, next_name());
   BRAID_TRY(create(name, from));
   return name;

@@ -25,7 +25,7 @@ class Twins {
   /// that commit is no longer readable.
   Result<std::optional<std::string>> find(const std::optional<CommitId>& base);
   /// Forks a new twin from a branch.
-  Result<std::string> fork(const std::string& from);
+  Result<std::string> begin_at(const std::string& from);
   /// Deletes the other twins, as far as they have only what this one or the target has too.
   Status delete_others(const std::string& twin);
 

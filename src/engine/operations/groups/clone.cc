@@ -3,11 +3,10 @@
 #include "engine/operations/groups/clone.h"
 
 #include <algorithm>
-#include <chrono>
-#include <thread>
 
 #include <fmt/format.h>
 
+#include "base/env/mutex.h"
 #include "base/env/real.h"
 #include "base/util/error_reason.h"
 #include "base/value/fields.h"
@@ -29,10 +28,18 @@ using columnar::make_fields;
 constexpr std::uint32_t kFollowPauseMs = 40;
 constexpr std::uint32_t kRetryPauseMs = 1'000;
 
+constexpr std::string_view kPullRemedy =
+    "pull with <strategy ours> (the clone wins) or <= theirs>, or decide single conflicts with "
+    "<resolve>"_refs;
+constexpr std::string_view kPushRemedy =
+    "run \"<@pull>\" and decide the conflicts there, or push with <strategy ours> (the origin "
+    "wins) or <= theirs>"_refs;
 constexpr std::string_view kJoinRemedy =
-    "run \"<@push <request TITLE>>\", and then \"<@branch join>\" on that request's source in the origin; a strategy deletes one side's rows"_refs;
+    "run \"<@push <request TITLE>>\", and then \"<@branch join>\" on that request's "
+    "source in the origin; a strategy deletes one side's rows"_refs;
 constexpr std::string_view kStaleRemedy =
-    "no strategy decides a stale conflict; decide it with \"<@pull <resolve>>\", or keep both sides with <keep_both>"_refs;
+    "no strategy decides a stale conflict; decide it with \"<@pull <resolve>>\", or keep both "
+    "sides with <keep_both>"_refs;
 
 constexpr Field kSource = argument_field(
     "origin", "The graph to clone: a server's URL, a directory, or an s3:// or postgresql:// URL");
@@ -174,7 +181,10 @@ Result<ConflictResolution> resolution_of(const std::string& word) {
 /// A library has no console that could end the command, so its cancellation does.
 bool pause(const Call& call, std::uint32_t milliseconds) {
   if (!call.holds_graph()) return call.pause(milliseconds);
-  std::this_thread::sleep_for(std::chrono::milliseconds(milliseconds));
+  env::Mutex mutex;
+  env::CondVar never;
+  const env::Lock lock(mutex);
+  never.wait_for(mutex, std::int64_t{milliseconds} * 1'000'000);
   const std::optional<Cancellation>& cancellation = call.arguments().cancellation;
   return !cancellation || !cancellation->is_cancelled();
 }
@@ -219,9 +229,7 @@ Status run_pull(Call& call) {
         if (arguments.has(kFollow)) return follow(call, graph, origin, how);
         const auto work = [&](const PullOptions& own) { return pull(graph, origin, own); };
         BRAID_ASSIGN(const TransferReport report, ProgressMeter(call).run(how, work));
-        return reply_transfer(
-            call, report,
-            "pull with <strategy ours> (the clone wins) or <= theirs>, or decide single conflicts with <resolve>"_refs);
+        return reply_transfer(call, report, kPullRemedy);
       });
 }
 
@@ -231,21 +239,19 @@ Status run_push(Call& call) {
   how.keep_both = call.arguments().has(merge_group::kKeepBoth);
   how.fence = fence_of(call.arguments().text(kFence));
   how.request = call.arguments().text(kRequest);
-  return with_origin(call, how, [&](Graph& graph, const Origin& origin, const CloneStatus&) -> Status {
-    const auto work = [&](const PushOptions& own) { return push(graph, origin, own); };
-    const Result<TransferReport> report = ProgressMeter(call).run(how, work);
-    if (report)
-      return reply_transfer(
-          call, *report,
-          "run \"<@pull>\" and decide the conflicts there, or push with <strategy ours> (the origin wins) or <= theirs>"_refs);
-    const std::string* const reason = report.error().detail("reason");
-    const std::string* const action = report.error().detail("action");
-    const bool may_propose = (reason != nullptr && *reason == "protected") ||
-                             (action != nullptr && *action == "branch_merge");
-    if (!may_propose || !how.request.empty()) return report.error();
-    return base::without_detail(report.error(), "remedy")
-        .with("remedy", "push with <request TITLE> to open a merge request"_refs);
-  });
+  return with_origin(
+      call, how, [&](Graph& graph, const Origin& origin, const CloneStatus&) -> Status {
+        const auto work = [&](const PushOptions& own) { return push(graph, origin, own); };
+        const Result<TransferReport> report = ProgressMeter(call).run(how, work);
+        if (report) return reply_transfer(call, *report, kPushRemedy);
+        const std::string* const reason = report.error().detail("reason");
+        const std::string* const action = report.error().detail("action");
+        const bool may_propose = (reason != nullptr && *reason == "protected") ||
+                                 (action != nullptr && *action == "branch_merge");
+        if (!may_propose || !how.request.empty()) return report.error();
+        return base::without_detail(report.error(), "remedy")
+            .with("remedy", "push with <request TITLE> to open a merge request"_refs);
+      });
 }
 
 }  // namespace

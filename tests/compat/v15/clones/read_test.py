@@ -25,9 +25,9 @@ class Stored(kv_test.StoredGraph):
         self.assertEqual(self.transfer("push", "laptop", "--request", "Sales")["request"], 1)
         for name in "late", "laptop":
             self.assertEqual(self.transfer("push", name)["unmerged"], 0)
-        for name, sales in ("late", 54_321), ("laptop", 54_321), ("replica", 54_321), ("pinned", 20):
+        for name in "late", "laptop", "replica", "pinned":
             self.transfer("pull", name)
-            self.assertEqual(self.sales(name), sales)
+            self.assertEqual(self.sales(name), 20 if name == "pinned" else 54_321)
         self.assertEqual(self.sales("origin"), 54_321)
 
     def test_the_graphs_keep_their_roles(self):
