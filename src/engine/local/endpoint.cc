@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/env/env.h"
 #include "base/env/terminal.h"
 #include "base/util/ascii.h"
 #include "base/util/hash.h"

@@ -76,7 +76,7 @@ class StoredOrigin {
       if (!ops::has_url_scheme(location_)) open.lock_wait_ms = std::min(left_ms, kHolderCheckMs);
       left_ms -= open.lock_wait_ms;
       Result<Graph> graph = Graph::open(location_, open);
-      if (graph) writer_ = *std::move(graph);
+      if (graph) writer_ = *graph;
       if (!writer_ && (graph.error().code() != ErrorCode::locked || left_ms == 0))
         return unopened(graph.error());
     }

@@ -77,7 +77,8 @@ class OnEveryBackEnd:
         self.braid("pull"), self.braid("push")
         self.graph = self.folder / "mirror"
         self.braid("pull")
-        for self.graph in self.folder / "laptop", self.folder / "mirror", origin:
+        for graph in self.folder / "laptop", self.folder / "mirror", origin:
+            self.graph = graph
             self.assertEqual(self.query(COUNT), [(5004,)])
         self.verify()
 
