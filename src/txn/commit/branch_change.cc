@@ -127,7 +127,7 @@ Status advance_branches(Heads& heads, const BranchRequest& request, Position pos
     heads.branches.put(branch);
     writes.push_back(answer);
     writes.push_back({key, manifest::encode(branch, {})});
-    table::append_mark_effects(request.marks, {}, writes);
+    table::append_mark_effects(request.marks, {branch.incarnation, position}, writes);
     return Unit{};
   }
   if (found == nullptr || *found != branch || !may_go(branch)) {

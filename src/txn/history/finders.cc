@@ -92,8 +92,9 @@ Status Finders::add_to(BlamedValue& value, const std::vector<Found>& findings) {
     listed.insert(finding.finder);
     if (value.finders.empty()) {
       value.commit = write;
-      BRAID_ASSIGN(value.merge,
-                   mark.origin == mark.place ? TracedCommit() : write_at(mark.place.position));
+      BRAID_ASSIGN(value.merge, mark.origin == mark.place || is_inherited(mark)
+                                    ? TracedCommit()
+                                    : write_at(mark.place.position));
       if (value.merge != nullptr && value.merge->id == CommitId{}) value.merge = nullptr;
     }
     value.finders.push_back(std::move(write));

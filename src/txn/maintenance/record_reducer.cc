@@ -310,7 +310,8 @@ Result<Reduction> RecordReducer::reduce(log::Record& record) const {
     BRAID_TRY(reduce_rows(record, meta, out));
     BRAID_TRY(reduce_marks(record, meta, out));
   } else if (record.section(state::number_of(SectionTag::marks)) != nullptr &&
-             record.section(state::number_of(SectionTag::receipt)) != nullptr) {
+             (record.section(state::number_of(SectionTag::receipt)) != nullptr ||
+              record.type == state::number_of(state::RecordType::branch_changed))) {
     BRAID_ASSIGN(const commit::MutationBatch batch, commit::batch_of(record, store_.graph));
     manifest::CommitMeta idle;
     idle.branch = batch.scope.branch;

@@ -9,11 +9,6 @@
 namespace braid::merge {
 namespace {
 
-/// The footprints in the record of a merge take at most so much.
-constexpr std::uint64_t kCarriedBytesMax = std::uint64_t{3} << 19U;
-/// A mark takes at most so much more than its detail.
-constexpr std::uint64_t kCarriedMarkBytes = 16;
-
 class FootprintCarrier {
  public:
   FootprintCarrier(const CorrectedSides& sides, Draft& draft, const SideFootprints& source)
@@ -145,10 +140,10 @@ class FootprintCarrier {
     std::uint64_t bytes = 0;
     for (const RecordedWrite& write : writes) {
       marks.push_back({table::MarkKind::kFootprint, {}, 0, write.origin, encode(write.footprint)});
-      bytes += kCarriedMarkBytes + marks.back().detail.size();
+      bytes += history::kRepeatedMarkBytes + marks.back().detail.size();
     }
     for (const bool keeps_findings : {true, false}) {
-      for (std::size_t at = 0; at < writes.size() && bytes > kCarriedBytesMax; ++at) {
+      for (std::size_t at = 0; at < writes.size() && bytes > history::kRepeatedBytesMax; ++at) {
         widen(writes[at].footprint, keeps_findings);
         bytes -= marks[at].detail.size();
         marks[at].detail = encode(writes[at].footprint);
@@ -157,12 +152,13 @@ class FootprintCarrier {
     }
     // The oldest writes then count as one.
     std::size_t first = 0;
-    for (; bytes > kCarriedBytesMax && first + 1 < writes.size(); ++first) {
+    for (; bytes > history::kRepeatedBytesMax && first + 1 < writes.size(); ++first) {
       table::CommitFootprint& both = writes[first + 1].footprint;
       std::ranges::move(writes[first].footprint.rows, std::back_inserter(both.rows));
       std::ranges::move(writes[first].footprint.patterns, std::back_inserter(both.patterns));
       widen(both, false);
-      bytes -= kCarriedMarkBytes + marks[first].detail.size() + marks[first + 1].detail.size();
+      bytes -=
+          history::kRepeatedMarkBytes + marks[first].detail.size() + marks[first + 1].detail.size();
       marks[first + 1].detail = encode(both);
       bytes += marks[first + 1].detail.size();
     }

@@ -148,7 +148,7 @@ Status Scope::read_idle_writes(const Request& request, const Commits& selected) 
       BRAID_ASSIGN(write.is_selected, is_named(mark.origin.position, footprint.finder, true));
     }
     if (!write.is_selected && is_later && kind_ == Undo::Kind::kPurpose &&
-        mark.place != mark.origin) {
+        mark.place != mark.origin && !history::is_inherited(mark)) {
       BRAID_ASSIGN(write.is_selected, is_named(mark.place.position, 0, false));
     }
     return memory_.grow(4 * sizeof(Position));

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/write/branch_operation.h"
 
+#include <algorithm>
 #include <functional>
+#include <iterator>
 
 #include "base/util/coding.h"
 #include "storage/manifest/hidden_branch.h"
 #include "txn/commit/branch_change.h"
 #include "txn/history/ancestry_index.h"
 #include "txn/history/branches.h"
+#include "txn/history/reach.h"
 #include "txn/write/write_operation.h"
 #include "txn/write/writer.h"
 
@@ -100,8 +103,13 @@ Result<BranchReceipt> change_branch(const Gateway& gateway, std::string_view nam
   BRAID_ASSIGN(change.change, plan(*present));
   change.if_unmoved = options.resolved.has_value();
   if (change.change.kind == commit::BranchChange::Kind::created && !manifest::is_hidden(name)) {
-    BRAID_ASSIGN(change.marks,
-                 history::AncestryIndex(gateway.writer().store(), *present).first_marks());
+    const history::AncestryIndex index(gateway.writer().store(), *present);
+    BRAID_ASSIGN(change.marks, index.first_marks());
+    const manifest::Branch* const source = present->branch(options.from);
+    if (source != nullptr && source->head == change.change.branch.head) {
+      BRAID_ASSIGN(auto inherited, history::inherited_marks(index, *source));
+      std::ranges::move(inherited, std::back_inserter(change.marks));
+    }
     if (!manifest::is_of_refresh(name))
       mark_unnoted_commits(*present, change.change.branch, change.marks);
   }

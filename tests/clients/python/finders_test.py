@@ -71,6 +71,40 @@ class Finders(UndoCase):
         self.assertEqual((self.head(), {each.commit for each in receipts}), (head, {None}))
         self.assertEqual(len(positions), 1)
 
+    def fork_of_a_finder(self, schema):
+        """The branch `found` has no commit, and two forks follow each other."""
+        self.begin(schema)
+        self.write(ALDER, "news")
+        self.acting("registry").create_branch("found").execute(ALDER)
+        return self.graph.on("found").create_branch("between").create_branch("fork")
+
+    def test_a_fork_keeps_the_findings_of_a_branch_without_commits(self):
+        for schema, has_commit, is_expired in itertools.product((None, TYPED), *[(False, True)] * 2):
+            with self.subTest(typed=bool(schema), has_commit=has_commit, is_expired=is_expired):
+                fork = self.fork_of_a_finder(schema)
+                if has_commit:
+                    fork.execute("CREATE (:Firm {name: 'New'})")
+                self.graph.execute("MATCH (f:Firm {name: 'Alder'}) DELETE f")
+                if is_expired:
+                    self.graph.delete_branch("found"), self.graph.delete_branch("between")
+                    self.graph.command("cleanup", keep=1, yes=True)
+                self.assertEqual(self.finders(fork), [("news", ["news", "registry"])])
+                [conflict] = self.graph.merge("fork", dry_run=True).conflicts
+                self.assertEqual(conflict.message, "theirs asserted the row, and ours deleted it")
+
+    def test_an_inherited_finding_is_merged_and_reverted_as_its_own_write(self):
+        for schema in (None, TYPED):
+            with self.subTest(typed=bool(schema)):
+                fork = self.fork_of_a_finder(schema)
+                self.assertEqual(self.graph.on("found").merge("fork").outcome, "already_up_to_date")
+                self.assertEqual(fork.merge("found").outcome, "already_up_to_date")
+                self.graph.merge("fork")
+                for graph in fork, self.graph:
+                    graph.revert(actor="news", since=self.since)
+                    self.assertEqual(self.finders(graph), [("registry", ["registry"])])
+                    graph.revert(actor="registry", since=self.since)
+                    self.assertEqual(self.rows(CITIES, graph), [("Zero", None)])
+
     def test_a_repetition_by_the_same_actor_keeps_nothing(self):
         self.begin()
         commit = self.write(ALDER, "news")

@@ -149,13 +149,6 @@ MergeOptions Twins::deciding_options(const std::string& target) const {
   return options;
 }
 
-// A fork lacks the idle writes of a branch that has no commit of its own.
-Status Twins::copy(const std::string& name, const std::string& twin) {
-  BRAID_TRY(create(name, twin));
-  BRAID_TRY(graph_.merge(twin, merge_options(name, MergeStrategy::kFail)));
-  return Unit{};
-}
-
 // The idle writes of the source may still restore a row.
 Result<bool> Twins::is_merged(const std::string& source, const std::string& target) const {
   BRAID_ASSIGN(const std::optional<CommitId> head, head_of(source));
@@ -200,7 +193,7 @@ Result<std::optional<std::string>> Twins::pull(const std::string& twin, MergeRes
   }
   for (const bool is_reversed : {true, false}) {
     BRAID_ASSIGN(std::string next, next_name());
-    BRAID_TRY(is_reversed ? create(next, request_.branch) : copy(next, twin));
+    BRAID_TRY(create(next, is_reversed ? request_.branch : twin));
     Result<MergeResult> merged = is_reversed
                                      ? graph_.merge(twin, merge_options(next, MergeStrategy::kFail))
                                      : merge_with_resolutions(next);
@@ -253,7 +246,7 @@ Status Twins::push(const std::string& twin, clones::Reply& reply) {
   if (const manifest::Branch* const old = root->branch(request_.name);
       old != nullptr && old->role == manifest::Role::kOfClone)
     BRAID_TRY(remove(request_.name));
-  BRAID_TRY(copy(request_.name, twin));
+  BRAID_TRY(create(request_.name, twin));
   WriteOptions who;
   who.actor = request_.actor;
   BRAID_ASSIGN(const review::ReviewReceipt opened,

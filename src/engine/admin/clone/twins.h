@@ -52,7 +52,6 @@ class Twins {
   MergeOptions merge_options(const std::string& target, MergeStrategy strategy) const;
   /// Has the request's ways to decide conflicts.
   MergeOptions deciding_options(const std::string& target) const;
-  Status copy(const std::string& name, const std::string& twin);
   Result<MergeResult> merge_with_resolutions(const std::string& twin);
 
   Graph& graph_;
