@@ -39,6 +39,8 @@ struct Request {
   std::string at = {};
   /// The clone's commits that the target may lack, oldest first.
   std::vector<CommitId> unmerged = {};
+  /// For each of those, the id under which the origin has it. A rebase changes that.
+  std::vector<CommitId> sent_as = {};
   MergeStrategy strategy = MergeStrategy::kFail;
   bool keep_both = false;
   std::vector<ConflictResolution> resolutions = {};
@@ -49,7 +51,7 @@ struct Request {
 
   static auto members(auto& x) {
     return std::tie(x.step, x.graph, x.branch, x.name, x.actor, x.base, x.erased_at, x.rules, x.at,
-                    x.unmerged, x.strategy, x.keep_both, x.resolutions, x.fence.epoch,
+                    x.unmerged, x.sent_as, x.strategy, x.keep_both, x.resolutions, x.fence.epoch,
                     x.fence.token, x.title);
   }
 };
@@ -67,9 +69,10 @@ struct Reply {
   /// The numbers are sent.
   enum class Kind : std::uint8_t {
     kDone,
-    kErased,   ///< nothing was done, and the write lists the ids of the rows at `base`
-    kLost,     ///< nothing was done, because the base is no longer readable
-    kUnknown,  ///< nothing was done, because the origin was restored to a time before the base
+    kErased,    ///< nothing was done, and the write lists the ids of the rows at `base`
+    kLost,      ///< nothing was done, because the base is no longer readable
+    kUnknown,   ///< nothing was done, because the origin was restored to a time before the base
+    kRepeated,  ///< nothing was done, because a copy of the clone has delivered some of the work
   };
   Kind kind = Kind::kDone;
   std::string graph = {};

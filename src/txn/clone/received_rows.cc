@@ -2,11 +2,11 @@
 #include "txn/clone/received_rows.h"
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <utility>
 
 #include "storage/table/effects.h"
-#include "storage/table/row_cursor.h"
 #include "txn/history/private_fork.h"
 #include "txn/merge/bound_draft.h"
 #include "txn/merge/ordered_lookup.h"
@@ -93,38 +93,40 @@ bool ReceivedRows::fits(const commit::InlineBudget& budget) const {
   return rows <= budget.rows_max && input_.write->bytes <= budget.bytes_max;
 }
 
-Status ReceivedRows::join_by_lookup(schema::TypeRef type, SentRows& sent,
-                                    const PairVisitor& visit) {
+Status ReceivedRows::join_by_lookup(schema::TypeRef type, SentRows& sent, const Lane& lane) {
   merge::OrderedLookup stored(target_.image, *type.record);
-  while (sent.valid()) {
+  for (std::uint64_t joined = 0; sent.valid();) {
     BRAID_TRY(stored.seek(sent.id()));
     BRAID_ASSIGN(merge::MaybeRow before, stored.row());
     Pair pair{.after = std::move(sent.row())};
     pair.is_written = before != pair.after;
     if (before) pair.before = table::StoredRow{stored.stamp(), *std::move(before)};
-    if (pair.is_written) BRAID_TRY(visit(type, pair));
-    BRAID_TRY(progress_.step(joined_rows_));
-    BRAID_TRY(store_.step_row());
+    if (pair.is_written) BRAID_TRY(lane.visit(type, pair));
+    BRAID_TRY(progress_.step(joined));
+    BRAID_TRY(lane.store.step_row());
     BRAID_TRY(sent.next());
   }
   return Unit{};
 }
 
-Status ReceivedRows::join_by_scan(schema::TypeRef type, SentRows& sent, table::RowHash* hash,
-                                  const PairVisitor& visit) {
+Status ReceivedRows::join_by_scan(schema::TypeRef type, const table::TableParts& parts,
+                                  std::string_view first_id, SentRows& sent, const Lane& lane) {
   const schema::RecordType& was = *table::type_of(stored_.schema(), type->id);
   const merge::TableStep step = step_.of(type->id);
   const bool is_rechecked = rechecks(type->id);
-  BRAID_ASSIGN(const table::TableParts parts, table::TableParts::of(stored_, type->id));
   table::RowCursor stored(stored_, parts);
-  BRAID_TRY(stored.seek(""));
-  while (stored.valid() || sent.valid()) {
+  BRAID_TRY(stored.seek(first_id));
+  const auto has_stored = [&] {
+    return stored.valid() && (sent.end_id().empty() || stored.id() < sent.end_id());
+  };
+  for (std::uint64_t joined = 0; has_stored() || sent.valid();) {
     const bool is_stored = stored.valid() && (!sent.valid() || stored.id() <= sent.id());
     const bool is_sent = sent.valid() && (!stored.valid() || sent.id() <= stored.id());
     Pair pair{.is_rechecked = is_rechecked};
     if (is_stored) {
       BRAID_ASSIGN(table::StoredRow row, stored_.read(type->id, stored.pointer()));
-      if (hash != nullptr && step.drops_values) hash->drop(was, type.is_edge, row.row, type.record);
+      if (lane.hash != nullptr && step.drops_values)
+        lane.hash->drop(was, type.is_edge, row.row, type.record);
       row.row = table::convert_row(std::move(row.row), was, *type.record);
       if (!is_sent && !input_.is_whole) pair.after = row.row;
       pair.before = std::move(row);
@@ -132,35 +134,66 @@ Status ReceivedRows::join_by_scan(schema::TypeRef type, SentRows& sent, table::R
     }
     if (is_sent) {
       pair.after = std::move(sent.row());
-      BRAID_TRY(progress_.step(joined_rows_));
+      BRAID_TRY(progress_.step(joined));
       BRAID_TRY(sent.next());
     }
     pair.is_written = pair.before && pair.after
                           ? pair.before->row != *pair.after || has_new_tuple(step, *pair.after)
                           : pair.before || pair.after;
-    if (pair.is_written || (is_rechecked && pair.after)) BRAID_TRY(visit(type, pair));
-    BRAID_TRY(store_.step_row());
+    if (pair.is_written || (is_rechecked && pair.after)) BRAID_TRY(lane.visit(type, pair));
+    BRAID_TRY(lane.store.step_row());
   }
   return Unit{};
 }
 
-Status ReceivedRows::join(table::RowHash* hash, const PairVisitor& visit) {
+Status ReceivedRows::join_table(schema::TypeRef type, std::size_t position,
+                                std::span<const Lane> lanes) {
+  const std::size_t count = std::min(lanes.size(), SentRows::ranges_max(*input_.write, position));
+  std::deque<SentRows> ranges;
+  for (std::size_t i = 0; i < count; ++i) {
+    ranges.emplace_back(lanes[i].store, *input_.stream, *input_.write, position, type,
+                        SentRows::Range{i, count});
+    BRAID_TRY(ranges[i].next());
+    if (i > 0) BRAID_TRY(ranges[i - 1].end_before(ranges[i].id()));
+  }
+  std::optional<table::TableParts> parts;
+  if (scans(type->id)) {
+    BRAID_ASSIGN(parts, table::TableParts::of(stored_, type->id));
+  }
+  std::vector<Status> joined(count, Unit{});
+  env::Crew(store_.env.workers, 0).run(count, [&](std::size_t i) {
+    joined[i] = parts ? join_by_scan(type, *parts, i == 0 ? "" : ranges[i - 1].end_id(), ranges[i],
+                                     lanes[i])
+                      : join_by_lookup(type, ranges[i], lanes[i]);
+  });
+  for (Status& status : joined) BRAID_TRY(std::move(status));
+  return Unit{};
+}
+
+Status ReceivedRows::join(std::span<const Lane> lanes) {
   const std::vector<schema::TypeRef> types = schema::types_of(schema_);
   const auto& sent_tables = input_.write->tables;
   if (!sent_tables.empty() && sent_tables.rbegin()->first >= types.size())
     return damaged_stream("it has rows of a type that its schema lacks");
   std::map<TableId, std::size_t> by_id;
   for (std::size_t i = 0; i < types.size(); ++i) by_id.emplace(types[i]->id, i);
-  for (const auto& [table, position] : by_id) {
-    SentRows sent(store_, *input_.stream, *input_.write, position, types[position]);
-    BRAID_TRY(sent.next());
-    BRAID_TRY(scans(table) ? join_by_scan(types[position], sent, hash, visit)
-                           : join_by_lookup(types[position], sent, visit));
-  }
+  for (const auto& [table, position] : by_id)
+    BRAID_TRY(join_table(types[position], position, lanes));
   return Unit{};
 }
 
-Result<merge::FinishedRows> ReceivedRows::produce(const ChangeSink& sink) {
+std::size_t ReceivedRows::ranges(std::uint64_t memory_bytes) const {
+  constexpr std::uint64_t kCopiesOfAFrame = 4;
+  std::uint64_t useful = 1;
+  for (const auto& [position, offsets] : input_.write->tables)
+    useful = std::max<std::uint64_t>(useful, SentRows::ranges_max(*input_.write, position));
+  const std::uint64_t range_bytes =
+      merge::kRangeBytesMin + kCopiesOfAFrame * input_.write->largest_frame_bytes;
+  return std::clamp<std::uint64_t>(std::min(useful, memory_bytes / range_bytes), 1,
+                                   merge::kRangesMax);
+}
+
+Result<merge::FinishedRows> ReceivedRows::produce_ranges(std::span<const ChangeSink> sinks) {
   if (input_.write->rows > commit::kInlineRowsMax)
     BRAID_TRY(progress_.begin("writing", input_.write->rows));
   table::RowHash hash(table::content_hash_salt(store_.graph));
@@ -171,14 +204,29 @@ Result<merge::FinishedRows> ReceivedRows::produce(const ChangeSink& sink) {
       return store_.step_row();
     }));
   }
+  struct alignas(128) Sums {  // two threads must not write to one cache line
+    table::RowHash hash;
+    merge::ChangeSummary summary = {};
+  };
+  std::deque<Sums> sums;
+  std::vector<Lane> lanes;
+  for (const ChangeSink& sink : sinks) {
+    Sums& own = sums.emplace_back(Sums{table::RowHash(table::content_hash_salt(store_.graph))});
+    const auto write = [this, &own, &sink](schema::TypeRef type, Pair& pair) -> Status {
+      if (!pair.is_written) return Unit{};
+      if (input_.is_checked && pair.after) BRAID_TRY(check_key(*type.record, *pair.after));
+      own.hash.replace(*type.record, type.is_edge, pair.before ? &pair.before->row : nullptr,
+                       pair.after ? &*pair.after : nullptr);
+      return sink(type, own.summary.add(type, pair.before, std::move(pair.after)));
+    };
+    lanes.push_back({merge::for_helper_thread(store_), write, &own.hash});
+  }
+  BRAID_TRY(join(lanes));
   merge::ChangeSummary summary;
-  BRAID_TRY(join(&hash, [&](schema::TypeRef type, Pair& pair) -> Status {
-    if (!pair.is_written) return Unit{};
-    if (input_.is_checked && pair.after) BRAID_TRY(check_key(*type.record, *pair.after));
-    hash.replace(*type.record, type.is_edge, pair.before ? &pair.before->row : nullptr,
-                 pair.after ? &*pair.after : nullptr);
-    return sink(type, summary.add(type, pair.before, std::move(pair.after)));
-  }));
+  for (Sums& own : sums) {
+    hash.add(std::move(own.hash));
+    summary.add(std::move(own.summary));
+  }
   merge::FinishedRows rows = std::move(summary).finish();
   rows.built.changes.hash_parts = hash.parts();
   totals_ = rows.totals;
@@ -201,8 +249,7 @@ Status ReceivedRows::enter(schema::TypeRef type, Pair& pair, merge::Draft& draft
 
 Status ReceivedRows::check_small() {
   merge::Draft draft(store_, target_.image, schema_);
-  BRAID_TRY(
-      join(nullptr, [&](schema::TypeRef type, Pair& pair) { return enter(type, pair, draft); }));
+  BRAID_TRY(join([&](schema::TypeRef type, Pair& pair) { return enter(type, pair, draft); }));
   return check_draft(draft);
 }
 
@@ -225,7 +272,7 @@ Status ReceivedRows::check_files(const merge::WrittenMerge& written) {
   merge::Draft draft(store_, result, schema_);
   for (const schema::TypeRef type : schema::types_of(schema_)) draft.depend_on(type->id);
   std::uint64_t batch_bytes = 0;
-  BRAID_TRY(join(nullptr, [&](schema::TypeRef type, Pair& pair) -> Status {
+  BRAID_TRY(join([&](schema::TypeRef type, Pair& pair) -> Status {
     batch_bytes +=
         sizeof(merge::Draft::Row) + (pair.before ? merge::memory_of(pair.before->row) : 0);
     if (pair.after) {

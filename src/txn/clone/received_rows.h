@@ -8,11 +8,13 @@
 // Layer: clone. Threads: one.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
 
+#include "storage/table/row_cursor.h"
 #include "txn/clone/sent_rows.h"
 #include "txn/history/branches.h"
 #include "txn/merge/draft.h"
@@ -56,17 +58,31 @@ class ReceivedRows final : public merge::StreamedRows {
     bool is_rechecked = false;
   };
   using PairVisitor = std::function<Status(schema::TypeRef, Pair&)>;
+  /// What belongs to the thread that joins one range of each table.
+  struct Lane {
+    history::Store store;
+    PairVisitor visit;
+    /// It may be null.
+    table::RowHash* hash = nullptr;
+  };
 
   bool rechecks(TableId table) const;
   bool scans(TableId table) const;
-  /// Visits the rows that are written or rechecked. `hash` may be null.
-  Status join(table::RowHash* hash, const PairVisitor& visit);
-  Status join_by_scan(schema::TypeRef type, SentRows& sent, table::RowHash* hash,
-                      const PairVisitor& visit);
-  Status join_by_lookup(schema::TypeRef type, SentRows& sent, const PairVisitor& visit);
+  /// Visits the rows that are written or rechecked.
+  Status join(std::span<const Lane> lanes);
+  Status join(const PairVisitor& visit) { return join(std::array{Lane{store_, visit}}); }
+  Status join_table(schema::TypeRef type, std::size_t position, std::span<const Lane> lanes);
+  /// It joins the stored rows from `first_id` up to the end of the range.
+  Status join_by_scan(schema::TypeRef type, const table::TableParts& parts,
+                      std::string_view first_id, SentRows& sent, const Lane& lane);
+  Status join_by_lookup(schema::TypeRef type, SentRows& sent, const Lane& lane);
   Status enter(schema::TypeRef type, Pair& pair, merge::Draft& draft) const;
 
-  Result<merge::FinishedRows> produce(const ChangeSink& sink) override;
+  Result<merge::FinishedRows> produce(const ChangeSink& sink) override {
+    return produce_ranges({&sink, 1});
+  }
+  std::size_t ranges(std::uint64_t memory_bytes) const override;
+  Result<merge::FinishedRows> produce_ranges(std::span<const ChangeSink> sinks) override;
   Status check_files(const merge::WrittenMerge& written) override;
 
   history::Store store_;
@@ -77,7 +93,6 @@ class ReceivedRows final : public merge::StreamedRows {
   merge::SchemaStep step_;
   Input input_;
   write::ProgressCounter progress_;
-  std::uint64_t joined_rows_ = 0;
   std::vector<TypeChange> totals_;
 };
 

@@ -23,14 +23,6 @@ std::string digest_of_schema(const schema::Catalog& catalog) {
   return std::string(base::as_view(base::sha256(catalog.text())));
 }
 
-Status send_whole_table(const history::Store& store, const table::Image& image, TableId table,
-                        Contents contents, RowSender& rows) {
-  return image.uncached().scan(table, [&](const table::StoredRow& stored) -> Status {
-    BRAID_TRY(store.step_row());
-    return rows.add(stored.row.id, contents == Contents::kIds ? nullptr : &stored.row);
-  });
-}
-
 Status send_changed_rows(const history::Store& store, const CommitView& from, const CommitView& to,
                          const history::WrittenRows& written, const history::PairedTable& types,
                          RowSender& rows) {
@@ -83,7 +75,7 @@ Status send_change(const history::Store& store, const CommitView* from, const Co
     BRAID_TRY(paired && written
                   ? send_changed_rows(store, *from, to, *written,
                                       {earlier[*paired], types[i], continued[i].properties}, rows)
-                  : send_whole_table(store, to.image, types[i]->id, contents, rows));
+                  : rows.add_table(store, to.image.uncached(), contents != Contents::kIds));
     BRAID_TRY(rows.flush());
   }
   return Unit{};

@@ -21,6 +21,7 @@ constexpr std::size_t kFrameHeadBytes = 5;
 constexpr std::size_t kChecksumBytes = 8;
 constexpr std::size_t kCollectedBytes = std::size_t{64} << 10U;
 constexpr std::size_t kResidentBytes = std::size_t{1} << 20U;
+constexpr std::size_t kTableSectionBytes = std::size_t{2} << 20U;
 constexpr std::size_t kStreamTablesMax = std::size_t{1} << 18U;
 
 /// Each checksum covers the frames before it too.
@@ -165,9 +166,14 @@ Status Stream::index_frame(Part part, std::string payload, std::uint64_t begin, 
   if (in.failed() || rows == 0 || rows > in.remaining() ||
       (!write.tables.empty() && table < write.tables.rbegin()->first))
     return damaged_stream("a frame of rows is malformed");
-  const auto [frames, is_new] = write.tables.try_emplace(table, begin, end);
-  if (is_new && ++table_count_ > kStreamTablesMax) return damaged_stream("it has too many tables");
-  frames->second.second = end;
+  std::vector<std::uint64_t>& offsets = write.tables[table];
+  if (offsets.empty()) {
+    if (++table_count_ > kStreamTablesMax) return damaged_stream("it has too many tables");
+    offsets = {begin, end};
+  }
+  if (begin - *std::next(offsets.rbegin()) >= kTableSectionBytes) offsets.emplace_back();
+  offsets.back() = end;
+  write.largest_frame_bytes = std::max<std::uint64_t>(write.largest_frame_bytes, payload.size());
   write.rows += rows;
   write.bytes += payload.size();
   return Unit{};

@@ -9,7 +9,6 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "base/env/spool.h"
@@ -56,10 +55,12 @@ class Stream {
   /// The place of a write's frames.
   struct Write {
     std::uint64_t head = 0;
-    /// The first frame and the end of the rows of each table, by its position in the schema.
-    std::map<std::uint64_t, std::pair<std::uint64_t, std::uint64_t>> tables = {};
+    /// For each table, by its position in the schema: the offset of its first frame, that of a
+    /// further frame every few megabytes, and the end of its last frame.
+    std::map<std::uint64_t, std::vector<std::uint64_t>> tables = {};
     std::uint64_t rows = 0;
     std::uint64_t bytes = 0;
+    std::uint64_t largest_frame_bytes = 0;
   };
 
   Stream();

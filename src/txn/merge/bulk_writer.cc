@@ -17,10 +17,6 @@
 namespace braid::merge {
 namespace {
 
-/// A table is written in at most this many ranges of ids at a time, each with its own buffers.
-constexpr std::size_t kRangesMax = 4;
-constexpr std::uint64_t kRangeBytesMin = std::uint64_t{12} << 20U;
-
 /// What the tables of a merge add to. Helper threads change only `next_ordinal` and `size`.
 struct MergeOutput {
   /// At most one of these two is set; neither if the rows are only counted.
@@ -51,12 +47,6 @@ void read_type_name(const columnar::arrow::Array& column, bool is_edge, std::siz
     if (!name.empty()) name += ':';
     name += column.child().bytes(labels.begin + i);
   }
-}
-
-/// The store with a budget that another thread may use.
-history::Store for_helper_thread(history::Store store) {
-  if (store.budget) store.budget = std::make_shared<base::Budget>(*store.budget, Cancellation());
-  return store;
 }
 
 /// Writes one part of a table: its adopted files, or a range of its other rows.

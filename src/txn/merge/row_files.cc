@@ -29,6 +29,11 @@ std::uint64_t stored_bytes_of(const std::vector<Value>& values) {
 
 }  // namespace
 
+history::Store for_helper_thread(history::Store store) {
+  if (store.budget) store.budget = std::make_shared<base::Budget>(*store.budget, Cancellation());
+  return store;
+}
+
 std::uint64_t stored_bytes(const table::RowImage& row) {
   return row.id.size() + row.src.size() + row.dst.size() + stored_bytes_of(row.values);
 }

@@ -15,6 +15,13 @@
 
 namespace braid::merge {
 
+/// A table is written in at most this many ranges of ids at a time, each with its own buffers.
+inline constexpr std::size_t kRangesMax = 4;
+inline constexpr std::uint64_t kRangeBytesMin = std::uint64_t{12} << 20U;
+
+/// Returns the store with a budget that another thread may use.
+history::Store for_helper_thread(history::Store store);
+
 /// What a merge or a schema change has written to files.
 struct WrittenMerge {
   /// Without a read set. Its change set has no rows.

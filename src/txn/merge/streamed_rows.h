@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "txn/merge/row_files.h"
@@ -34,6 +35,13 @@ class StreamedRows {
   using ChangeSink = std::function<Status(schema::TypeRef, table::RowChange)>;
   /// Passes the changes to the sink in the order of their tables and ids.
   virtual Result<FinishedRows> produce(const ChangeSink& sink) = 0;
+  /// The number of ranges that produce_ranges() should get, within this memory.
+  virtual std::size_t ranges(std::uint64_t /*memory_bytes*/) const { return 1; }
+  /// It may divide each table into ranges of ascending ids, one for each sink, and call different
+  /// sinks from different threads. It finishes a table before it begins the next.
+  virtual Result<FinishedRows> produce_ranges(std::span<const ChangeSink> sinks) {
+    return produce(sinks.front());
+  }
   /// It is the last step of write_files(), for checks that need the whole result.
   virtual Status check_files(const WrittenMerge& /*written*/) { return Unit{}; }
 };

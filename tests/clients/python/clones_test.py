@@ -290,6 +290,33 @@ class TimePasses(CloneCase):
         old.execute(sell(20)), old.pull(rebase=True), old.push()
         self.assertEqual([value(old), value(self.origin)], [8_321, 8_321])
 
+    def rebased_copies(self):
+        with braid.clone(self.path, self.folder / "one", actor="ann") as one:
+            one.execute(sell(1))
+        shutil.copytree(self.folder / "one", self.folder / "two")
+        copies = [self.verified(braid.open(self.folder / name)) for name in ("one", "two")]
+        self.origin.execute(sell(4_000)), self.expire_idle()
+        for amount, copy in zip((20, 300), copies, strict=True):
+            copy.execute(sell(amount)), copy.pull(rebase=True)
+        return copies
+
+    def test_two_copies_of_a_clone_that_both_rebase_deliver_their_common_work_once(self):
+        one, two = self.rebased_copies()
+        one.push()
+        for transfer in two.push, two.pull:
+            self.assertIn("another copy", str(self.fails(braid.Error, transfer)))
+        two.pull(rebase=True), two.push(), one.pull()
+        self.assertEqual([value(each) for each in (one, two, self.origin)], [4_321] * 3)
+
+    def test_a_copy_of_a_clone_does_not_push_what_the_other_has_proposed(self):
+        one, two = self.rebased_copies()
+        number = two.push(request="Sales").request
+        self.assertIn("another copy", str(self.fails(braid.Error, one.push)))
+        self.assertIn("open merge request", str(self.fails(braid.Error, one.pull, rebase=True)))
+        self.origin.request(number).merge()
+        one.pull(rebase=True), one.push()
+        self.assertEqual(value(self.origin), 4_321)
+
     def test_a_rebase_does_not_bring_back_what_a_pull_has_given_up(self):
         ann, bob = self.clone(), self.clone("bob")
         ann.execute(move("Porto")), bob.execute(move("Braga")), self.origin.execute(move("Lagos"))

@@ -102,6 +102,50 @@ TEST_F(Clones, TheOriginRefusesRowsThatBreakItsConstraints) {
   EXPECT_EQ(findings_of(origin_.verify()), "");
 }
 
+/// Several threads send and write this table.
+class LargeClones : public Clones {
+ protected:
+  void SetUp() override {
+    ASSERT_GOOD(write_cypher(origin_,
+                             "UNWIND range(10000, 21999) AS i CREATE (:Item {slug: toString(i), "
+                             "count: i, note: '" +
+                                 std::string(600, 'x') + "'})"));
+  }
+  static std::optional<std::int64_t> sum_of(const Graph& graph) {
+    return count_in(
+        graph.read()->query("query q() { match { $i: Item } return { sum($i.count) as total } }"));
+  }
+};
+
+TEST_F(LargeClones, ADownloadOfEverythingReplacesTheRowsOfEachRange) {
+  Graph replica = new_clone("replica", true);
+  EXPECT_EQ(sum_of(replica), 12'000 * (10'000 + 21'999) / 2);
+  ASSERT_GOOD(write_cypher(origin_, "MATCH (i:Item) WHERE i.count % 4 <> 1 SET i.count = 1"));
+  ASSERT_GOOD(pull(replica, origin_at(origin_)));
+  EXPECT_EQ(sum_of(replica), 9'000 + (3'000 * (10'001 + 21'997) / 2));
+  ASSERT_GOOD(write_cypher(origin_, "MATCH (i:Item) WHERE i.count > 1 DELETE i"));
+  CleanupOptions expiry;
+  expiry.keep_commits = 1;
+  ASSERT_GOOD(origin_.cleanup(expiry));
+  ASSERT_GOOD(pull(replica, origin_at(origin_)));
+  EXPECT_EQ(sum_of(replica), 9'000);
+  EXPECT_EQ(findings_of(replica.verify()), "");
+}
+
+TEST_F(LargeClones, RangesWhoseIdsOverlapAreRefused) {
+  const auto swap_at_first_border = [](std::string& stream) {
+    clone_test::Frames frames = clone_test::frames_of(stream);
+    std::size_t at = 2;
+    for (std::size_t bytes = 0; bytes < (std::size_t{2} << 20U); ++at)
+      bytes += frames.at(at).second.size();
+    std::swap(frames.at(at - 1), frames.at(at));
+    stream = clone_test::stream_of(frames);
+  };
+  const auto cloned =
+      clone_graph(tampered(origin_, {}, swap_at_first_border), folder_.path("clone"), {});
+  EXPECT_EQ(code_of(cloned), ErrorCode::bad_request);
+}
+
 TEST_F(Clones, ThreadsThatWriteAndTransferCountEachCommitOnce) {
   constexpr int kRounds = 10;
   std::vector<Graph> clones{new_clone("one"), new_clone("two")};

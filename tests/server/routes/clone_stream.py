@@ -21,7 +21,7 @@ def cell(value):
 def first_request(step):
     xxh3 = ctypes.CDLL("libxxhash.so.0").XXH3_128bits_withSeed
     xxh3.restype = Hash
-    members = [step, "", "main", "clones/test", "test", 0, 0, "", "", 0, 0, 0, 0, 0, 0, ""]
+    members = [step, "", "main", "clones/test", "test", 0, 0, "", "", 0, 0, 0, 0, 0, 0, 0, ""]
     stream, checksum = b"BRAIDCLN\1", 0
     for kind, payload in (ord("M"), b"".join(map(cell, members))), (ord("Z"), b""):
         seed = ctypes.c_uint64(checksum + kind)

@@ -163,6 +163,36 @@ class OriginCall {
     return Unit{};
   }
 
+  /// Returns whether the target, or the clone's open request, has this work under another id.
+  Result<bool> is_delivered_otherwise(CommitId id, const CommitId& sent_as,
+                                      bool has_request) const {
+    for (bool is_used = true; is_used;) {
+      if (id != sent_as) {
+        BRAID_ASSIGN(const bool is_merged, twins_.contains(request_.branch, id));
+        BRAID_ASSIGN(const bool is_proposed,
+                     has_request ? twins_.contains(request_.name, id) : Result<bool>(false));
+        if (is_merged || is_proposed) {
+          BRAID_ASSIGN(const bool is_done, twins_.contains(request_.branch, sent_as));
+          return !is_done;
+        }
+      }
+      id = id_of_pick(id);
+      BRAID_ASSIGN(is_used, knows(id));
+    }
+    return false;
+  }
+
+  /// Two copies of a clone have the same commits, which a rebase of either one renames.
+  Result<bool> repeats_delivered_work() const {
+    BRAID_ASSIGN(const std::uint64_t open, twins_.open_request());
+    for (std::size_t i = 0; i < request_.unmerged.size(); ++i) {
+      BRAID_ASSIGN(const bool repeats,
+                   is_delivered_otherwise(request_.unmerged[i], request_.sent_as[i], open != 0));
+      if (repeats) return true;
+    }
+    return false;
+  }
+
   Status start() {
     BRAID_TRY(name_picks());
     BRAID_ASSIGN(const std::uint64_t open, twins_.open_request());
@@ -253,8 +283,9 @@ class OriginCall {
     }
     if (request_.erased_at != reply_.erased_at) return list_ids();
     BRAID_ASSIGN(const std::optional<std::string> twin, twins_.find(reply_.base));
-    if (!twin) {
-      reply_.kind = Reply::Kind::kLost;
+    BRAID_ASSIGN(const bool repeats, repeats_delivered_work());
+    if (!twin || repeats) {
+      reply_.kind = twin ? Reply::Kind::kRepeated : Reply::Kind::kLost;
       return Unit{};
     }
     for (const clones::Stream::Write& frames : std::span(stream_->writes()).subspan(known))
@@ -281,7 +312,7 @@ class OriginCall {
     for (std::size_t end = request_.unmerged.size(); reply_.merged < end;) {
       const std::size_t middle = (reply_.merged + end) / 2;
       BRAID_ASSIGN(const bool is_merged,
-                   twins_.contains(request_.branch, request_.unmerged[middle]));
+                   twins_.contains(request_.branch, request_.sent_as[middle]));
       if (is_merged) {
         reply_.merged = middle + 1;
       } else {

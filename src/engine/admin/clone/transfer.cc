@@ -35,6 +35,13 @@ Error origin_was_restored() {
             "the commits that the origin has never merged"_refs);
 }
 
+Error copy_has_delivered() {
+  return Error(ErrorCode::precondition_failed,
+               "another copy of this clone has delivered some of its commits, and a rebase has "
+               "renamed them")
+      .with("remedy", "run \"<@pull <rebase>>\", which keeps only the other commits"_refs);
+}
+
 bool overrules_clone(const MergeResult& pull) {
   using enum ConflictResolution::Choice;
   const auto is_lost = [](const MergeConflict& each) {
@@ -181,8 +188,8 @@ Result<OriginAnswer> Transfer::exchange(clones::Request request, const CommitVie
   BRAID_ASSIGN(const std::vector<OwnCommit> unmerged, unmerged_commits(store_, *head.root, state_));
   for (const OwnCommit& own : unmerged) {
     const auto picked = state_.picked.find(own.commit.id);
-    const bool is_renamed = picked != state_.picked.end() && request.step != Step::kStart;
-    request.unmerged.push_back(is_renamed ? picked->second : own.commit.id);
+    request.unmerged.push_back(own.commit.id);
+    request.sent_as.push_back(picked != state_.picked.end() ? picked->second : own.commit.id);
   }
   std::vector<clones::OwnWrite> writes;
   if (request.step != Step::kStart) {
@@ -316,6 +323,7 @@ Result<TransferReport> Transfer::pull(const PullOptions& options) {
       continue;
     }
     if (answer.is(Reply::Kind::kUnknown) && !options.rebase) return origin_was_restored();
+    if (answer.is(Reply::Kind::kRepeated) && !options.rebase) return copy_has_delivered();
     if (!answer.is(Reply::Kind::kDone)) BRAID_TRY(start_again(options));
     // The origin now deletes the old twin. If it does not hear of this, the next transfer does so.
     if (answer.has_download())
@@ -337,6 +345,7 @@ Result<OriginAnswer> Transfer::push_head(const PushOptions& options) {
   BRAID_ASSIGN(OriginAnswer answer, exchange(std::move(request), head));
   BRAID_TRY(store_state());
   if (answer.is(Reply::Kind::kUnknown)) return origin_was_restored();
+  if (answer.is(Reply::Kind::kRepeated)) return copy_has_delivered();
   if (!answer.is(Reply::Kind::kLost) || state_.merged == head_id(head)) return answer;
   return Error(ErrorCode::history_reclaimed,
                "the origin has expired the commit on which the clone's work is based")
