@@ -88,16 +88,24 @@ class KeptAssessments(Case):
             owner.execute(write)
         else:
             owner.command("cleanup", keep=1, yes=True)
+        return kind
 
     def test_they_equal_fresh_ones_while_heads_protections_and_hidden_rows_change(self):
         self.create().close()
         self.tokens = {actor: self.cli("identity", "add-token", "ids", "--actor", actor).strip()
                        for actor in ("owner", "second", "guest")}
         (self.folder / "policy.yaml").write_text(json.dumps(POLICY))
-        _, clients = self.connect(self.path)
+        keeper, clients = self.connect(self.path)
         chance, readiness, differs = random.Random(7), set(), False
+        items, has_deleted = set(), False
         for step in range(sized(25, 150)):
-            self.change(clients, chance, step)
+            kind = self.change(clients, chance, step)
+            before, items = items, set(clients["owner"].query("MATCH (i) RETURN i.n").column())
+            has_deleted = has_deleted or not before <= items
+            # A server that saw a deletion still knows whether the row was hidden, once it expires.
+            if kind == "cleanup" and has_deleted:
+                keeper.stop()
+                keeper, clients = self.connect(self.path)
             kept = {actor: self.seen_by(clients[actor]) for actor in ("owner", "guest")}
             self.cli("backup", self.path, "backup")
             self.cli("restore", "backup", f"copy-{step}")

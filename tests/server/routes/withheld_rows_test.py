@@ -127,6 +127,16 @@ class AnyGraph(DocsCase):
         self.restart()
         self.assertEqual(self.everywhere(), {"b"})
 
+    def test_a_cleanup_does_not_let_a_new_row_reveal_the_one_whose_key_it_has(self) -> None:
+        self.mark("a")
+        self.remove("a")
+        self.add("a")
+        self.write("MATCH (d:Doc {name: 'b'}) SET d.text = 'changed'")
+        self.add("d")
+        self.run_as("lead", "cleanup", "--keep", "1", "--yes")
+        self.restart()
+        self.assertEqual((self.everywhere(), self.names()), ({"b"}, "abd"))
+
     def test_a_cleanup_of_plain_deletions_hides_no_row(self) -> None:
         self.remove("a")
         self.add("c")

@@ -4,6 +4,9 @@
 #include <deque>
 #include <optional>
 
+#include "storage/table/row_hash.h"
+#include "txn/history/ancestry_index.h"
+
 namespace braid::engine {
 namespace {
 
@@ -114,6 +117,28 @@ class DeletionSearch {
     bool has_lost_versions = false;
   };
 
+  /// Whether an expired commit of the span may have deleted a row that exists at both of its ends.
+  Result<bool> was_deleted_between(const Span& span, schema::TypeRef type,
+                                   const std::string& id) const {
+    const history::AncestryIndex index(rules_.store, root_);
+    const std::uint64_t hash =
+        table::row_mark_hash(table::content_hash_salt(rules_.store.graph), id);
+    const Position last{head_position(span.later).value - 1};
+    for (const table::LineageStep& step : span.later.image.lineage()) {
+      const history::CommitSpan expired{step.branch, head_position(span.earlier),
+                                        std::min(step.up_to, last)};
+      for (const schema::TypeRef each : counterparts_in(span.earlier.image.schema(), type)) {
+        for (const auto& [kind, row] : {std::pair(table::MarkKind::kRemoved, hash),
+                                        std::pair(table::MarkKind::kDeleted, hash),
+                                        std::pair(table::MarkKind::kDeleted, std::uint64_t{0})}) {
+          BRAID_ASSIGN(const auto marks, index.marks(kind, each->id, row, expired, 1));
+          if (!marks.empty()) return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /// Without `written`, it looks at all rows.
   Status add_gone(schema::TypeRef type, const Span& span, const history::WrittenRows* written) {
     history::IdMerge ids;
@@ -130,8 +155,13 @@ class DeletionSearch {
       BRAID_ASSIGN(const auto was, before.find(block));
       BRAID_ASSIGN(const auto is, after.find(block));
       for (std::size_t i = 0; i < block.size(); ++i) {
-        if (!was[i].exists() || is[i].exists() || !(was[i].is_hidden || span.has_lost_versions))
+        if (!was[i].exists() || !(was[i].is_hidden || span.has_lost_versions) ||
+            is[i].stamp == was[i].stamp)
           continue;
+        BRAID_ASSIGN(const bool was_deleted, is[i].exists()
+                                                 ? was_deleted_between(span, type, block[i])
+                                                 : Result<bool>(true));
+        if (!was_deleted) continue;
         deleted_.set(type->id, block[i],
                      std::max(span.deletion, deleted_.find(type->id, block[i])));
       }
