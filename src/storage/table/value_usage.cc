@@ -40,10 +40,15 @@ Status ValueUsage::add(const Fragment& fragment, const schema::RecordType& type,
   return Unit{};
 }
 
-std::set<ValueFileName> ValueUsage::partly_used() const {
-  std::set<ValueFileName> files;
+std::set<ValueFileName> ValueUsage::partly_used(std::size_t count_max) const {
+  std::multimap<std::uint64_t, ValueFileName> by_used_bytes;
   for (const auto& [name, used] : used_) {
-    if (std::ranges::find(used, false) != used.end()) files.insert(name);
+    const auto count = static_cast<std::uint64_t>(std::ranges::count(used, true));
+    if (count < used.size()) by_used_bytes.emplace(name.size_bytes * count / used.size(), name);
+  }
+  std::set<ValueFileName> files;
+  for (const auto& [bytes, name] : by_used_bytes) {
+    if (files.size() < count_max) files.insert(name);
   }
   return files;
 }

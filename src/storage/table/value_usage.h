@@ -20,7 +20,8 @@ class ValueUsage {
   Status add(const Fragment& fragment, const schema::RecordType& type,
              std::span<const std::uint32_t> dropped);
   /// The files that a fragment names, and that hold a value which was not noted.
-  std::set<ValueFileName> partly_used() const;
+  /// Beyond `count_max`, it omits those with the most bytes in use.
+  std::set<ValueFileName> partly_used(std::size_t count_max = SIZE_MAX) const;
 
  private:
   std::map<ValueFileName, std::vector<bool>> used_;

@@ -136,10 +136,10 @@ Result<std::vector<table::Floor>> Maintenance::floors_to_raise(Confirmed confirm
   return floors;
 }
 
-Status Maintenance::prepare_floors() {
+Status Maintenance::prepare_floors(std::size_t value_files_max) {
   if (!plan_->expires()) return Unit{};
   BRAID_ASSIGN(const KeptVersions kept, kept_now(parts_.roots.held(), Confirmed::kKept));
-  BRAID_TRY(fold_at_horizons(kept));
+  BRAID_TRY(fold_at_horizons(kept, value_files_max));
   let_readers_finish();
   return Unit{};
 }
@@ -279,6 +279,7 @@ Result<CleanupReport> Maintenance::remove_unneeded(const CleanupOptions& options
   BRAID_TRY(give_history_up(Confirmed::kKept, report));
   if (std::exchange(report.lacked_space, false)) {
     BRAID_TRY(compact_file_by_file(report));
+    BRAID_TRY(replace_value_files_in_turns(report));
     BRAID_TRY(unless_full(prepare_floors(), report));
     BRAID_TRY(give_history_up(Confirmed::kKept, report));
   }

@@ -188,7 +188,7 @@ Status HorizonFolds::find_replaced_values(const Folds& kept) {
     for (std::size_t i = 0; forked->fold != nullptr && i < forked->fold->fragments.size(); ++i)
       BRAID_TRY(add(forked->fold->fragments[i], nullptr));
   }
-  replaced_values_ = usage.partly_used();
+  replaced_values_ = usage.partly_used(value_files_max_);
   return Unit{};
 }
 
@@ -235,7 +235,9 @@ Result<HorizonFolds::FoldPointer> HorizonFolds::with_replacements(const table::F
   return std::make_shared<const table::Fold>(std::move(replaced));
 }
 
-Result<std::vector<HorizonFolds::Folds>> HorizonFolds::build(const table::FoldOptions& options) {
+Result<std::vector<HorizonFolds::Folds>> HorizonFolds::build(const table::FoldOptions& options,
+                                                             std::size_t value_files_max) {
+  value_files_max_ = value_files_max;
   // The folds that kept versions read, ascending, and those at which a span starts.
   Folds kept;
   std::set<Position> starts;

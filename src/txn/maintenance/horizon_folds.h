@@ -30,8 +30,8 @@ class HorizonFolds {
                table::FoldSink& sink);
 
   /// Writes the files, and returns the folds to publish, in order, for each record; none if nothing
-  /// is to do. Call it once.
-  Result<std::vector<Folds>> build(const table::FoldOptions& options);
+  /// is to do. It replaces at most so many value files. Call it once.
+  Result<std::vector<Folds>> build(const table::FoldOptions& options, std::size_t value_files_max);
 
  private:
   /// A file that is written again without some rows.
@@ -75,6 +75,7 @@ class HorizonFolds {
   const KeptVersions& kept_;
   const std::vector<Span>& spans_;
   table::FoldSink& sink_;
+  std::size_t value_files_max_ = 0;
   /// For each file of a kept fold, whether it has expired data.
   std::map<std::string, bool> expired_;
   /// The value files that hold a value which no kept version has.

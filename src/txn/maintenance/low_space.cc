@@ -116,4 +116,16 @@ Status Maintenance::compact_file_by_file(CleanupReport& report) {
   return Unit{};
 }
 
+Status Maintenance::replace_value_files_in_turns(CleanupReport& report) {
+  for (std::size_t count = 1; count > 0 && !yields() && !report.kept_for_reader;) {
+    const Status prepared = prepare_floors(count);
+    if (!prepared && prepared.error().code() != ErrorCode::no_space) return prepared.error();
+    const std::uint64_t removed = report.files_removed;
+    BRAID_TRY(give_history_up(Confirmed::kKept, report));
+    if (prepared && report.files_removed == removed) break;
+    count = prepared ? 2 * count : count / 2;
+  }
+  return Unit{};
+}
+
 }  // namespace braid::maintenance

@@ -258,7 +258,7 @@ Result<std::optional<Maintenance::Folded>> Maintenance::fold(const Table& table,
 }
 
 Result<bool> Maintenance::fold_at_horizon(const Table& table, BranchIncarnation reader,
-                                          const KeptVersions& kept) {
+                                          const KeptVersions& kept, std::size_t value_files_max) {
   const auto root = parts_.roots.get();
   if (root->branch(reader) == nullptr) return false;  // it was deleted meanwhile
   manifest::BranchMap lineage;
@@ -270,7 +270,7 @@ Result<bool> Maintenance::fold_at_horizon(const Table& table, BranchIncarnation 
   fragments::FragmentStore::Operation operation(fragments, env::make_ulid(env.clock, env.random));
   StoppableFolds sink(fragments, operation.id(), is_cancelled_);
   const auto records = HorizonFolds(parts_.writer.store(), *root, *branch, table.first, kept, sink)
-                           .build(options_.fold);
+                           .build(options_.fold, value_files_max);
   if (records && records->empty()) return false;
   Status published = records ? Status(Unit{}) : Status(records.error());
   std::size_t count = 0;
@@ -290,7 +290,7 @@ Result<bool> Maintenance::fold_at_horizon(const Table& table, BranchIncarnation 
   return published.error();
 }
 
-Status Maintenance::fold_at_horizons(const KeptVersions& kept) {
+Status Maintenance::fold_at_horizons(const KeptVersions& kept, std::size_t value_files_max) {
   const manifest::Root root = *parts_.roots.get();
   SmallForks small(root);
   bool has_folded = false;
@@ -308,7 +308,7 @@ Status Maintenance::fold_at_horizons(const KeptVersions& kept) {
                    keeps_all ? small.contains(table, *reader) : Result<bool>(false));
       if (is_spared) continue;
       BRAID_ASSIGN(const bool is_folded,
-                   fold_at_horizon({table, branch}, reader->incarnation, kept));
+                   fold_at_horizon({table, branch}, reader->incarnation, kept, value_files_max));
       has_folded = has_folded || is_folded;
     }
   }

@@ -152,6 +152,8 @@ class Maintenance {
       BRAID_REQUIRES(mutex_);
   /// Rewrites the files that have deleted rows, and deletes each before it writes the next.
   Status compact_file_by_file(CleanupReport& report) BRAID_REQUIRES(mutex_);
+  /// Replaces the value files that have expired values, as many at a time as the disk takes.
+  Status replace_value_files_in_turns(CleanupReport& report) BRAID_REQUIRES(mutex_);
   Status publish(const table::Fold& fold, const manifest::Root& root) BRAID_REQUIRES(mutex_);
 
   Result<OptimizeReport> fold_all(const OptimizeOptions& options) BRAID_EXCLUDES(mutex_);
@@ -159,12 +161,14 @@ class Maintenance {
   Status erase_and_purge(const CleanupOptions& options, CleanupReport& report)
       BRAID_REQUIRES(mutex_);
   /// Publishes the folds that let all other versions expire (horizon_folds.h).
-  Status fold_at_horizons(const KeptVersions& kept) BRAID_REQUIRES(mutex_);
+  Status fold_at_horizons(const KeptVersions& kept, std::size_t value_files_max)
+      BRAID_REQUIRES(mutex_);
   /// Returns whether it published any. `reader` is the table's branch, or a fork if that is
   /// deleted.
   Result<bool> fold_at_horizon(const Table& table, BranchIncarnation reader,
-                               const KeptVersions& kept) BRAID_REQUIRES(mutex_);
-  Status prepare_floors() BRAID_REQUIRES(mutex_);
+                               const KeptVersions& kept, std::size_t value_files_max)
+      BRAID_REQUIRES(mutex_);
+  Status prepare_floors(std::size_t value_files_max = SIZE_MAX) BRAID_REQUIRES(mutex_);
   /// Gives short reads and writes a moment to release the roots from before this call.
   void let_readers_finish();
   /// Moves the log into the archive. No record after `whole_after` is reduced.

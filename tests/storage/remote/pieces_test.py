@@ -213,7 +213,7 @@ class DirectoryTest(OnEveryBackEnd, PiecesCase):
         self.braid("branch create side")
         self.cypher("MATCH (d:Doc) SET d.body = d.body + '!'", "side")
         for number in range(0, 1600, 200):  # so that the merge cannot adopt the files
-            self.cypher(f"MATCH (d:Doc {{name: '{name_of(number)}'}}) SET d.body = d.body + '!'")
+            self.cypher(f"MATCH (d:Doc {{name: '{name_of(number)}'}}) SET d.a = 'new'")
         self.merge("side")
         self.assertGreaterEqual(len(self.pieces()), 12)
         self.braid("branch delete side --yes")
@@ -226,19 +226,22 @@ class DirectoryTest(OnEveryBackEnd, PiecesCase):
         self.verify()
 
     def fill_oversized(self):
-        """Rows that compress mislead the writer about the next ones, so a file gets 5 MB."""
+        """Rows that compress mislead the writer about the next ones, so a file gets 5 MB.
+
+        Returns the names of those rows.
+        """
         self.bodies = {name_of(i): body_of(i) for i in range(820)}
         plain = {f"c{i}": f"{i:x<1000}" for i in range(440)}
         self.create(SCHEMA, [
             *(node(name, "Doc", **dict.fromkeys(wide(body), body)) for name, body in plain.items()),
             *(node(name, "Doc", **wide(body)) for name, body in self.bodies.items())])
-        self.bodies |= plain
         self.assertGreater(max(map(len, self.files(FRAGMENTS).values())), 4_500_000)
+        return list(plain)
 
     @extended
     def test_cleanup_splits_a_large_file_that_later_versions_read_too(self):
         self.fill_oversized()
-        self.remove(0)
+        self.cypher("MATCH (d:Doc) WHERE d.name < 'd' DELETE d")
         dead = self.change(501)
         kept = dict(self.bodies)
         self.remove(10)
@@ -252,13 +255,13 @@ class DirectoryTest(OnEveryBackEnd, PiecesCase):
 
     @extended
     def test_erasure_splits_a_large_file_that_a_commit_names(self):
-        self.fill_oversized()
+        misleading = "".join(f" --node Doc {name}" for name in self.fill_oversized())
         loaded = dict(self.bodies)
         self.remove(10)
         self.remove(800)
         self.braid("optimize")
-        self.braid("erase --node Doc d00000 --node Doc d00500 --yes")
-        del self.bodies["d00000"], self.bodies["d00500"], loaded["d00000"]
+        self.braid(f"erase {misleading} --node Doc d00500 --yes")
+        del self.bodies["d00500"]
         self.assertEqual((len(self.pieces()), self.holders(loaded.pop("d00500"))), (2, set()))
         self.check_rows(loaded, "--at main~2")
         self.check_rows(self.bodies)
