@@ -285,7 +285,7 @@ DECLARATIONS = Scenario(
     "declarations", [cypher("SHOW INDEXES YIELD name AS x"), ITEMS, refuses_duplicate],
     [[], [0], False],
     [Step(statement("mutate", "cypher", text), [names, [0], "u" in names], (ROWS,))
-     for text, names in (("CREATE CONSTRAINT u FOR (i:Item) REQUIRE i.n IS KEY", ["u"]),
+     for text, names in (("CREATE CONSTRAINT u FOR (i:Item) REQUIRE i.n IS UNIQUE", ["u"]),
                          ("CREATE FULLTEXT INDEX f FOR (i:Item) ON EACH [i.name]", ["f", "u"]),
                          ("DROP CONSTRAINT u", ["f"]))],
     setup=("init graph --schemaless", "mutate graph -e 'CREATE (:Item {n: 0})'",
