@@ -79,7 +79,8 @@ class Finders(UndoCase):
         return self.graph.on("found").create_branch("between").create_branch("fork")
 
     def test_a_fork_keeps_the_findings_of_a_branch_without_commits(self):
-        for schema, has_commit, is_expired in itertools.product((None, TYPED), *[(False, True)] * 2):
+        for schema, has_commit, is_expired in itertools.product(
+                (None, TYPED), (False, True), (False, True)):
             with self.subTest(typed=bool(schema), has_commit=has_commit, is_expired=is_expired):
                 fork = self.fork_of_a_finder(schema)
                 if has_commit:
