@@ -78,36 +78,6 @@ table::Mark brought_omission(table::Mark omission, CommitPlace undo) {
           .detail = std::move(detail).take()};
 }
 
-Result<std::vector<table::Mark>> inherited_marks(const AncestryIndex& index,
-                                                 const manifest::Branch& source) {
-  std::vector<table::Mark> marks;
-  if (source.incarnation == manifest::kMainIncarnation ||
-      (source.head && source.head->position.value > source.incarnation.value))
-    return marks;
-  std::map<BranchIncarnation, Position> seen;
-  std::uint64_t bytes = 0;
-  for (CommitSpan span{source.incarnation, {}, index.root().position}; span.up_to != Position{};) {
-    BRAID_ASSIGN(auto found,
-                 index.marks(table::MarkKind::kFootprint, {}, 0, span, kFootprintRecordsAtOnce));
-    span.up_to = found.empty() ? Position{} : Position{found.back().place.position.value - 1};
-    for (table::Mark& mark : found) {
-      seen[mark.origin.branch] = std::max(seen[mark.origin.branch], mark.origin.position);
-      bytes += kRepeatedMarkBytes + mark.detail.size();
-      mark.place = {};
-      marks.push_back(std::move(mark));
-    }
-    if (bytes <= kRepeatedBytesMax) continue;
-    return Error(ErrorCode::resource_limit,
-                 "the branch has no commit, and more writes that changed nothing than a new "
-                 "branch can inherit")
-        .with("branch", source.name)
-        .with("remedy", "create the branch from the same commit, and merge this one into it");
-  }
-  for (const auto& [branch, position] : seen)
-    marks.push_back({table::MarkKind::kCaughtUp, {}, branch.value, {branch, position}});
-  return marks;
-}
-
 Reach::Reach(const AncestryIndex& index, const manifest::Branch& branch, bool has_last_idle_writes)
     : index_(&index), lineage_(lineage_of(branch)) {
   const Position head = branch.head ? branch.head->position : Position{};

@@ -14,11 +14,6 @@
 
 namespace braid::history {
 
-/// The footprints that a merge or a new branch repeats in its record take at most so much.
-inline constexpr std::uint64_t kRepeatedBytesMax = std::uint64_t{3} << 19U;
-/// A mark takes at most so much more than its detail.
-inline constexpr std::uint64_t kRepeatedMarkBytes = 16;
-
 /// The writes that undos have omitted.
 class Omissions {
  public:
@@ -40,10 +35,6 @@ table::Mark brought_omission(table::Mark omission, CommitPlace undo);
 inline bool is_inherited(const table::Mark& mark) {
   return mark.place.position.value == mark.place.branch.value;
 }
-/// Returns the marks that a new fork of `source` must repeat. A branch without a commit of its own
-/// is in no fork's lineage, but it may have idle writes. `resource_limit`.
-Result<std::vector<table::Mark>> inherited_marks(const AncestryIndex& index,
-                                                 const manifest::Branch& source);
 
 class Reach {
  public:

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "txn/history/history.h"
+#include "txn/history/repeated_footprints.h"
 
 namespace braid::merge {
 namespace {
@@ -15,16 +16,18 @@ class FootprintCarrier {
       : sides_(sides), draft_(draft), source_(source) {}
 
   Result<std::vector<table::Mark>> run() && {
-    std::vector<RecordedWrite> carried;
+    std::vector<table::Mark> carried;
     std::map<BranchIncarnation, Position> last_idle;
     for (std::size_t at = 0; at < source_.writes().size(); ++at) {
       const RecordedWrite& write = source_.writes()[at];
       if (write.footprint.idle_after) last_idle[write.origin.branch] = write.origin.position;
       if (write.is_on_main || write.footprint.empty()) continue;
       if (carried.empty()) BRAID_TRY(prepare());
-      BRAID_ASSIGN(carried.emplace_back(write).footprint.rows, rows_of(at));
+      table::CommitFootprint footprint = write.footprint;
+      BRAID_ASSIGN(footprint.rows, rows_of(at));
+      carried.push_back({table::MarkKind::kFootprint, {}, 0, write.origin, encode(footprint)});
     }
-    std::vector<table::Mark> marks = within_limit(std::move(carried));
+    BRAID_ASSIGN(auto marks, history::within_record(std::move(carried)));
     for (const auto& [branch, position] : last_idle)
       marks.push_back({table::MarkKind::kCaughtUp, {}, branch.value, {branch, position}});
     return marks;
@@ -133,37 +136,6 @@ class FootprintCarrier {
       for (auto& [use, rows] : by_use) groups.push_back({group.table, use, std::move(rows)});
     }
     return groups;
-  }
-
-  static std::vector<table::Mark> within_limit(std::vector<RecordedWrite> writes) {
-    std::vector<table::Mark> marks;
-    std::uint64_t bytes = 0;
-    for (const RecordedWrite& write : writes) {
-      marks.push_back({table::MarkKind::kFootprint, {}, 0, write.origin, encode(write.footprint)});
-      bytes += history::kRepeatedMarkBytes + marks.back().detail.size();
-    }
-    for (const bool keeps_findings : {true, false}) {
-      for (std::size_t at = 0; at < writes.size() && bytes > history::kRepeatedBytesMax; ++at) {
-        widen(writes[at].footprint, keeps_findings);
-        bytes -= marks[at].detail.size();
-        marks[at].detail = encode(writes[at].footprint);
-        bytes += marks[at].detail.size();
-      }
-    }
-    // The oldest writes then count as one.
-    std::size_t first = 0;
-    for (; bytes > history::kRepeatedBytesMax && first + 1 < writes.size(); ++first) {
-      table::CommitFootprint& both = writes[first + 1].footprint;
-      std::ranges::move(writes[first].footprint.rows, std::back_inserter(both.rows));
-      std::ranges::move(writes[first].footprint.patterns, std::back_inserter(both.patterns));
-      widen(both, false);
-      bytes -=
-          history::kRepeatedMarkBytes + marks[first].detail.size() + marks[first + 1].detail.size();
-      marks[first + 1].detail = encode(both);
-      bytes += marks[first + 1].detail.size();
-    }
-    marks.erase(marks.begin(), marks.begin() + static_cast<std::ptrdiff_t>(first));
-    return marks;
   }
 
   const CorrectedSides& sides_;

@@ -6,6 +6,7 @@
 #include "braid/schemaless.h"
 #include "storage/schema/catalog.h"
 #include "storage/table/marks.h"
+#include "txn/history/repeated_footprints.h"
 #include "txn/merge/row_cells.h"
 #include "txn/merge/side_footprints.h"
 
@@ -83,7 +84,7 @@ TEST(Reliance, CellWithARuleIsSetFromItselfThenOnlyATestOfItIsARead) {
 TEST(Reliance, FootprintIsWidenedThenItStillCoversItsRowsAndOthers) {
   RecordedWrite write{{}, {.rows = {{TableId{1}, {0, {{1, RowUse::kRead}}}, {7}}}}};
   EXPECT_TRUE(SideFootprints({write}).of_row(TableId{1}, 8).empty());
-  widen(write.footprint, false);
+  history::widen(write.footprint, false);
   for (const std::uint64_t row : {7U, 8U})
     EXPECT_EQ(SideFootprints({write}).of_row(TableId{1}, row).size(), 1U);
   write.is_reverted = true;

@@ -7,6 +7,7 @@
 
 #include "base/util/coding.h"
 #include "storage/table/schemaless_row.h"
+#include "txn/history/repeated_footprints.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/write/working_memory.h"
 
@@ -28,25 +29,6 @@ std::map<TableId, TableId> tables_by_input(const MergedTables& tables, Side side
 }
 
 }  // namespace
-
-void widen(table::CommitFootprint& footprint, bool keeps_findings) {
-  std::set<table::PatternShape> shapes;
-  for (table::PatternReads& pattern : footprint.patterns) {
-    pattern.widen();
-    shapes.insert(std::move(pattern.shape));
-  }
-  footprint.patterns.clear();
-  for (const table::PatternShape& shape : shapes) footprint.patterns.push_back({shape});
-  std::map<TableId, table::RowUse> any;
-  for (table::UsedRows& group : std::exchange(footprint.rows, {})) {
-    if (keeps_findings && group.use.has_finding()) {
-      footprint.rows.push_back(std::move(group));
-    } else {
-      any[group.table].add(group.use);
-    }
-  }
-  for (auto& [table, use] : any) footprint.rows.push_back({table, std::move(use)});
-}
 
 SideFootprints::SideFootprints(std::vector<RecordedWrite> writes, history::Charge memory)
     : writes_(std::move(writes)), memory_(std::move(memory)) {
@@ -91,7 +73,7 @@ Result<SideFootprints> SideFootprints::read(const history::Reach& own, const his
     std::erase_if(rows, [&](const auto& group) { return !renamed.contains(group.table); });
     for (table::UsedRows& group : rows) group.table = renamed.at(group.table);
     if (memory.bytes() + (kMemoryPerFootprintByte * mark.detail.size()) > exact_bytes_max) {
-      widen(write.footprint, false);
+      history::widen(write.footprint, false);
       mark.detail = encode(write.footprint);
     }
     return memory.grow(sizeof(write) + (kMemoryPerFootprintByte * mark.detail.size()));

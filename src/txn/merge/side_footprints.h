@@ -23,10 +23,6 @@ struct RecordedWrite {
   bool is_reverted = false;
 };
 
-/// Replaces the look-ups of a footprint by scans, and its rows by entries for any row. That can add
-/// conflicts, but hides none.
-void widen(table::CommitFootprint& footprint, bool keeps_findings);
-
 class SideFootprints {
  public:
   /// The writes are the oldest first.

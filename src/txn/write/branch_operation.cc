@@ -10,7 +10,7 @@
 #include "txn/commit/branch_change.h"
 #include "txn/history/ancestry_index.h"
 #include "txn/history/branches.h"
-#include "txn/history/reach.h"
+#include "txn/history/repeated_footprints.h"
 #include "txn/write/write_operation.h"
 #include "txn/write/writer.h"
 

@@ -173,6 +173,13 @@ class Clones(CloneCase):
         self.assertEqual((value(ann), value(ann, "city")), (21, "Checked"))
         self.assertEqual(ann.push(request="Nothing").outcome, "already_up_to_date")
 
+    def test_a_request_that_the_queue_merges_at_once_leaves_nothing_unmerged(self):
+        self.cli("branch", "protect", self.path, "main", "--merge-if", "additions")
+        self.cli("clone", self.path, "bob")
+        self.cli("mutate", "bob", "-e", "CREATE (:Shop {name: 'Cedar'})")
+        lines = self.cli("push", "bob", "--request", "Cedar").splitlines()
+        self.assertLessEqual({"outcome: proposed", "unmerged: 0"}, set(lines))
+
     def test_a_clone_of_another_branch_pushes_to_that_branch(self):
         draft = self.origin.create_branch("draft")
         draft.execute(sell(1))

@@ -7,6 +7,7 @@ import unittest
 from unittest import mock
 
 import braid
+from tiers import extended
 from undo_case import UndoCase
 
 TYPED = "node Firm { name: String @key, city: String?, n: I64? } edge SUPPLIES: Firm -> Firm"
@@ -92,6 +93,19 @@ class Finders(UndoCase):
                 self.assertEqual(self.finders(fork), [("news", ["news", "registry"])])
                 [conflict] = self.graph.merge("fork", dry_run=True).conflicts
                 self.assertEqual(conflict.message, "theirs asserted the row, and ours deleted it")
+
+    @extended
+    def test_a_fork_inherits_more_findings_than_its_record_can_list(self):
+        self.begin(TYPED)
+        self.write("UNWIND range(1, 20000) AS i CREATE (:Firm {name: toString(i)})")
+        self.graph.create_branch("found")
+        for actor in range(12):  # each lists 160 KB of row hashes
+            self.acting(f"a{actor}").on("found").execute(
+                "UNWIND range(1, 20000) AS i MERGE (:Firm {name: toString(i)})")
+        self.graph.on("found").create_branch("fork")
+        self.graph.execute("MATCH (f:Firm {name: '7'}) DELETE f")
+        [conflict] = self.graph.merge("fork", dry_run=True).conflicts
+        self.assertEqual(conflict.kind, "delete_vs_update")
 
     def test_an_inherited_finding_is_merged_and_reverted_as_its_own_write(self):
         for schema in (None, TYPED):

@@ -37,9 +37,8 @@ Error origin_was_restored() {
 
 Error copy_has_delivered() {
   return Error(ErrorCode::precondition_failed,
-               "another copy of this clone has delivered some of its commits, and a rebase has "
-               "renamed them")
-      .with("remedy", "run \"<@pull <rebase>>\", which keeps only the other commits"_refs);
+               "another copy of this clone has already pushed some of its commits")
+      .with("remedy", "run \"<@pull <rebase>>\", which leaves those commits out"_refs);
 }
 
 bool overrules_clone(const MergeResult& pull) {
