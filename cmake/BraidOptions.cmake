@@ -7,8 +7,9 @@ if(NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   # The compilers run faster if malloc() uses huge pages.
   set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
   if(BRAID_CCACHE)
-    if(BRAID_PRECOMPILE)
-      list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=pch_defines,time_macros)
+    if(PROJECT_IS_TOP_LEVEL)
+      include(BraidCompilerCache)
+      list(APPEND CMAKE_CXX_COMPILER_LAUNCHER ${braid_cache_settings})
     endif()
     list(APPEND CMAKE_CXX_COMPILER_LAUNCHER ${BRAID_CCACHE})
   endif()
@@ -67,8 +68,15 @@ if(BRAID_SANITIZE)
   target_link_options(braid_options INTERFACE -fsanitize=${braid_sanitize})
   if(CMAKE_BUILD_TYPE STREQUAL Debug AND CMAKE_CXX_COMPILER_ID STREQUAL Clang AND address IN_LIST BRAID_SANITIZE)
     # This build is meant to compile quickly.
+    # ccache hashes the list's path and not its text, so the path is relative and holds a digest.
+    file(SHA1 ${CMAKE_CURRENT_LIST_DIR}/sanitizer_ignorelist.txt digest)
+    set(ignorelist ignorelist_${digest}.txt)
+    configure_file(${CMAKE_CURRENT_LIST_DIR}/sanitizer_ignorelist.txt ${CMAKE_BINARY_DIR}/${ignorelist} COPYONLY)
+    if(NOT CMAKE_GENERATOR STREQUAL Ninja)  # others compile in each target's folder
+      string(PREPEND ignorelist ${CMAKE_BINARY_DIR}/)
+    endif()
     target_compile_options(braid_options INTERFACE -fsanitize-address-outline-instrumentation
-      -fsanitize-ignorelist=${CMAKE_CURRENT_LIST_DIR}/sanitizer_ignorelist.txt)
+      -fsanitize-ignorelist=${ignorelist})
   endif()
   if(thread IN_LIST BRAID_SANITIZE)
     # mold 1.10 exports what a library refers to, whatever the script says.

@@ -41,6 +41,8 @@ if(BRAID_PRECOMPILE AND CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_BUILD_TYP
   set(braid_precompiles ON)
   # A unit must have the language options of its header, and some libraries add this one.
   target_compile_options(braid_options INTERFACE -pthread)
+  # CMake would also name the header's source, in an option whose path ccache leaves absolute.
+  set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
 
 function(braid_add_precompiled_header header)
@@ -50,6 +52,10 @@ function(braid_add_precompiled_header header)
   add_library(${library} STATIC EXCLUDE_FROM_ALL ${source})
   list(TRANSFORM braid_includes_${header} REPLACE ".+" "<\\0>" OUTPUT_VARIABLE includes)
   target_precompile_headers(${library} PRIVATE ${includes})
+  # The compiled header holds the clone's path, so ccache hashes this file in its place. It still
+  # hashes each file that the header includes, because the preprocessor reads them for every unit.
+  file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${library}.dir/cmake_pch.hxx.pch.sum
+    CONTENT "${header}\n")
   # Without a time stamp, ccache can reuse the header.
   target_compile_options(${library} PRIVATE -fpch-codegen "SHELL:-Xclang -fno-pch-timestamp")
   set_property(SOURCE ${source} PROPERTY COMPILE_OPTIONS -Xclang -building-pch-with-obj)
