@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.25)
 include(cmake/BraidRequire.cmake)
 braid_require_compiler()
-project(braid VERSION 0.2.0 LANGUAGES CXX DESCRIPTION "A graph database in which every change is one commit")
+project(braid VERSION 0.3.0 LANGUAGES CXX DESCRIPTION "A graph database in which every change is one commit")
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

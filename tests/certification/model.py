@@ -3,7 +3,7 @@
 
 import copy
 
-FORMAT = 15  # docs/formats/directory.md
+FORMAT = 16  # docs/formats/directory.md
 
 
 class Image:

@@ -19,7 +19,7 @@ from tiers import sized
 
 BRAID = os.environ["BRAID_BINARY"]
 HERE = pathlib.Path(__file__).resolve().parent
-FORMAT = 15
+FORMAT = 16
 FORMAT_1 = [*sorted(HERE.glob("v1/*/graph.tar.gz")), HERE / "trailing/graph.tar.gz"]
 
 

@@ -55,13 +55,13 @@ TEST(FormatStampText, ASecondDigitKeepsTheSize) {
 }
 
 TEST(FormatStampText, AnotherFormatIsToldApartFromDamage) {
-  for (const char* number : {"0", "16", "4294967295", "4294967296", "99999999999999999999999"}) {
+  for (const char* number : {"0", "17", "4294967295", "4294967296", "99999999999999999999999"}) {
     // A later format may have other lines behind its number.
     const auto other =
         backend::parse_format_stamp(std::string("braid graph\nformat: ") + number + "\nnews: 1\n");
     ASSERT_EQ(code_of(other), ErrorCode::format_mismatch) << number;
     EXPECT_EQ(*other.error().detail("found"), number);
-    EXPECT_EQ(*other.error().detail("supported"), "15");
+    EXPECT_EQ(*other.error().detail("supported"), "16");
   }
 }
 

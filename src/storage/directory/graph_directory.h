@@ -25,7 +25,7 @@ namespace braid::backend {
 
 /// The format that this version writes. It reads this one and all earlier ones, which
 /// docs/formats/directory.md lists.
-inline constexpr std::uint32_t kFormat = 15;
+inline constexpr std::uint32_t kFormat = 16;
 
 struct FormatStamp {
   std::uint32_t format = kFormat;

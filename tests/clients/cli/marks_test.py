@@ -49,7 +49,7 @@ class Marks(KillCase):
         self.create(KEYED, ())
         stamp = self.graph / "FORMAT"
         new = stamp.read_text()
-        old = new.replace("format: 15\ngraph:", "format: 1\ngraph: ")
+        old = new.replace("format: 16\ngraph:", "format: 1\ngraph: ")
         self.assertNotEqual(old, new)
         for cut in range(old.index("format"), old.index("graph: ") + 8):
             stamp.write_text(new[:cut] + old[cut:])
@@ -131,7 +131,7 @@ class FirstFootprints(FootprintCase):
             outcomes.add(was_stored)
             self.assertEqual(self.json(*command)["replayed"], was_stored)
             self.assertTrue(has_effect())
-            self.assertIn("format: 15", (self.graph / "FORMAT").read_text())
+            self.assertIn("format: 16", (self.graph / "FORMAT").read_text())
             yield
         self.assertEqual(outcomes, {False, True})
 
