@@ -174,6 +174,15 @@ class ClangTidy(Tree):
         with mock.patch.object(tidy, "check_unit", side_effect=AssertionError):
             self.assertEqual(tidy.check(clone, ["src/new.cc"], {}), [])
 
+    def test_a_clean_file_is_not_checked_again_beside_a_changed_one(self) -> None:
+        clean = self.write("src/a.cc", "int one() { return 1; }\n")
+        faulty = self.write("src/b.cc", FAULTY_CXX.format("f"))
+        self.assertEqual(self.places(clean, faulty), ["src/b.cc:1"])
+        self.write(faulty, "\n" + FAULTY_CXX.format("f"))
+        with mock.patch.object(tidy, "check_unit", wraps=tidy.check_unit) as check_unit:
+            self.assertEqual(self.places(clean, faulty), ["src/b.cc:2"])
+        self.assertEqual([call.args[1][1] for call in check_unit.call_args_list], [[faulty]])
+
     def test_a_changed_header_has_its_unit_checked_again_until_that_is_clean(self) -> None:
         self.write("src/old.h", "using Number = int;\n")
         name = self.write("src/new.cc", '#include "old.h"\nNumber zero() { return 0; }\n')

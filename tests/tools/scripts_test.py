@@ -166,22 +166,24 @@ class Tiers(Scratch):
         self.script("build/calls", "")
         self.write(".gitignore", "build/\n")
         self.git("init")
-        self.first = self.commit("tools/lint_clean.txt", "")
-        self.second = self.commit("tools/lint_clean.txt", f"# A comment.\n{self.first}\n")
+        self.first = self.commit("CHANGELOG.md", "", hour=3)
+        self.second = self.commit("CHANGELOG.md", "A line.\n", hour=5)
+        self.commit("CONTRIBUTING.md", "")
 
     def script(self, name, text):
         (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
         self.write(name, text).chmod(0o755)
 
-    def git(self, *words):
+    def git(self, *words, hour=10):
         git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.org"]
+        date = {"GIT_COMMITTER_DATE": f"2020-01-01T{hour:02}:00:00Z"}
         return subprocess.run([*git, *words], cwd=self.folder, capture_output=True, text=True,
-                              check=True).stdout.strip()
+                              check=True, env=os.environ | date).stdout.strip()
 
-    def commit(self, name, text):
+    def commit(self, name, text, hour=10):
         self.script(name, text)
         self.git("add", "--all")
-        self.git("commit", "--message", "A change")
+        self.git("commit", "--message", "A change", hour=hour)
         return self.git("rev-parse", "HEAD")
 
     def calls(self, program, *words, status=0):
@@ -192,32 +194,26 @@ class Tiers(Scratch):
         self.output = done.stdout.splitlines()
         return (self.folder / "build/calls").read_text().splitlines()
 
-    def clean_commit(self):
-        return (self.folder / "tools/lint_clean.txt").read_text().split()[-1]
-
     def test_ci_runs_the_first_tier_then_lint_and_sanitizers_and_counts_all(self):
         self.assertEqual(self.calls(".ci/run"), [
             "release first -LE ^(extended|layer|fuzz)$", f"lint --since {self.first}",
             "sanitize first -L ^(layer|fuzz|sanitize)$"])
         self.assertEqual(self.output[-1], "9 passed, 0 failed")
-        self.assertEqual(self.clean_commit(), self.first)
 
     def test_ci_goes_on_after_a_failure_and_fails(self):
         self.write("build/release.fails", "")
         self.assertEqual(len(self.calls(".ci/run", status=1)), 3)
         self.assertEqual(self.output[-1], "8 passed, 1 failed")
 
-    def test_since_runs_the_changed_groups_at_full_size_and_records_the_clean_commit(self):
-        head = self.commit("src/query/plan/a.cc", "")
+    def test_since_runs_the_changed_groups_at_full_size_and_lints_their_files(self):
+        self.commit("src/query/plan/a.cc", "")
         self.assertEqual(self.calls("tools/test", "--since", self.second),
-                         [f"lint --since {self.first}", "release extended -L ^(query)$"])
-        self.assertEqual(self.clean_commit(), head)
+                         [f"lint --since {self.second}", "release extended -L ^(query)$"])
 
-    def test_uncommitted_files_count_as_changed_and_record_no_commit(self):
+    def test_uncommitted_files_count_as_changed(self):
         self.script("src/txn/merge/a.cc", "")
         self.assertEqual(self.calls("tools/test", "--since", self.second)[1],
                          "release extended -L ^(certification|compat|txn)$")
-        self.assertEqual(self.clean_commit(), self.first)
 
     def test_a_file_of_no_group_concerns_all(self):
         self.commit("cmake/BraidLayer.cmake", "")
@@ -228,14 +224,13 @@ class Tiers(Scratch):
         self.assertEqual(self.calls("tools/test", "--since", "release", status=2), [])
         self.assertEqual(self.calls("tools/test", "--since", status=2), [])
 
-    def test_full_chooses_everything_and_a_finding_records_no_commit(self):
+    def test_full_chooses_everything_and_goes_on_after_a_finding(self):
         self.write("build/lint", "")
         self.assertEqual(self.calls("tools/test", "--full", "lint", "release", status=1),
                          ["lint", "release extended"])
-        self.assertEqual(self.clean_commit(), self.first)
 
-    def test_a_clone_without_the_clean_commit_lints_everything(self):
-        self.commit("tools/lint_clean.txt", "1" * 40 + "\n")
+    def test_a_clone_without_older_commits_lints_everything(self):
+        self.write(".git/shallow", f"{self.second}\n")
         self.assertEqual(self.calls("tools/test", "lint"), ["lint"])
 
 

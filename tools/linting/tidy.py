@@ -3,7 +3,7 @@
 
 Parsing headers takes most of clang-tidy's time, so the files of one layer share a translation
 unit, as in the unity build. A test file is included as a copy with a namespace of its own.
-A unit that was clean is skipped until a file that it reads changes.
+A file that was clean is skipped until it changes, or a header of its unit does.
 """
 
 import json
@@ -125,18 +125,23 @@ def check(root: Path, names: list[str], known: dict[str, Flags]) -> list[str]:
     clean.read_ahead([*sources.find(root), ".clang-tidy"])
     version = subprocess.check_output([PROGRAM, "--version"], text=True)
 
-    def check_unless_clean(unit: Unit) -> list[str]:
-        key = [version, *unit[0], *unit[1]]
-        if clean.contains(key):
-            return []
+    def key_of(name: str) -> list[str]:
+        return [version, *flags_of(root, name, known), name]
+
+    def check_and_record(unit: Unit) -> list[str]:
         found, inputs = check_unit(root, unit)
-        if not found:
-            clean.add(key, [*inputs, *unit[1], ".clang-tidy", __file__])
+        faulty = {text.partition(":")[0] for text in found}
+        if faulty <= set(unit[1]) and not any("[clang-diagnostic-error]" in t for t in found):
+            # No source reads another source of its unit.
+            headers = [name for name in inputs if not name.endswith(".cc")]
+            for name in set(unit[1]) - faulty:
+                clean.add(key_of(name), [*headers, name, ".clang-tidy", __file__])
         return found
 
+    unchecked = [name for name in names if not clean.contains(key_of(name))]
     jobs = int(os.environ.get("BRAID_JOBS") or os.cpu_count() or 1)
     with ThreadPoolExecutor(jobs) as pool:
-        results = pool.map(check_unless_clean, plan_units(root, names, known))
+        results = pool.map(check_and_record, plan_units(root, unchecked, known))
         return [text for found in results for text in found]
 
 

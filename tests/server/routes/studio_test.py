@@ -93,9 +93,10 @@ class Studio(ServerCase):
 
     def test_sessions_in_chromium(self):
         self.environment |= {"BRAID_BINARY": str(BRAID)}
-        for session in sorted(ROOT.glob(f"studio/test/{sized('studio', '*')}.test.mjs")):
-            with self.subTest(session.name):
-                self.succeed("node", session)
+        for name in sized(["faults", "review", "studio"], ["*"]):
+            for session in sorted(ROOT.glob(f"studio/test/{name}.test.mjs")):
+                with self.subTest(session.name):
+                    self.succeed("node", session)
 
 
 if __name__ == "__main__":
