@@ -11,6 +11,7 @@
 
 #include "base/util/assert.h"
 #include "support/clone_fixture.h"
+#include "txn/clone/erased_ids.h"
 #include "txn/clone/messages.h"
 
 namespace {
@@ -33,6 +34,7 @@ node Part { data: Blob?  doc: Json?  day: Date?  kind: enum(a, b)? }
 edge HAS: Shop -> Part @card(0..2) { n: F64? })";
 
 void read_stream(std::string_view bytes) {
+  static_cast<void>(clones::decode_erased_ids(bytes).ok());
   clones::Stream stream;
   if (!stream.append(bytes) || !stream.seal()) return;
   static_cast<void>(clones::decode_request(stream.message()).ok());

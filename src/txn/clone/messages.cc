@@ -64,7 +64,7 @@ std::string encode(Reply reply) {
 
 Result<Request> decode_request(std::string_view bytes) {
   BRAID_ASSIGN(Request request, decode_message<Request>(bytes));
-  if (request.step > Step::kPush || request.strategy > MergeStrategy::kTheirs ||
+  if (request.step > Step::kName || request.strategy > MergeStrategy::kTheirs ||
       request.sent_as.size() != request.unmerged.size() ||
       !std::ranges::all_of(request.resolutions, is_known_choice))
     return damaged_stream("its request is unknown");
@@ -77,7 +77,7 @@ Result<Reply> decode_reply(std::string_view bytes) {
     return conflict.kind <= MergeConflict::Kind::kStale &&
            (!conflict.resolution || is_known_choice(*conflict.resolution));
   };
-  if (reply.kind > Reply::Kind::kRepeated ||
+  if (reply.kind > Reply::Kind::kConverted || reply.now_ms < 0 ||
       reply.merge.outcome > MergeResult::Outcome::kConflicts ||
       !std::ranges::all_of(reply.merge.conflicts, is_known) ||
       std::ranges::any_of(reply.merge.schema, [](const SchemaChange& change) {

@@ -16,13 +16,15 @@
 
 namespace braid::clones {
 
-/// The numbers are sent. All steps from kSend on first replay the writes of the request.
+/// The numbers are sent. kSend, kPull and kPush first replay the writes of the request.
 enum class Step : std::uint8_t {
   kFetch,  ///< downloads for a replica
   kStart,  ///< forks a twin from the target, and downloads all of it
   kSend,
   kPull,
   kPush,
+  kCount,  ///< changes nothing, and tells of erasures and merged commits
+  kName,   ///< changes nothing, and names the picks of a rebase
 };
 
 struct Request {
@@ -34,10 +36,11 @@ struct Request {
   std::string actor = {};
   std::optional<CommitId> base = {};
   std::uint64_t erased_at = 0;
-  /// A replica has these two: the digest of its row rules, and the revision that it wants.
+  /// The digest of a replica's row rules. If the origin's differs, the download is whole.
   std::string rules = {};
+  /// The revision that a replica wants.
   std::string at = {};
-  /// The clone's commits that the target may lack, oldest first.
+  /// Consecutive commits of the clone that the target may lack, oldest first.
   std::vector<CommitId> unmerged = {};
   /// For each of those, the id under which the origin has it. A rebase changes that.
   std::vector<CommitId> sent_as = {};
@@ -69,10 +72,13 @@ struct Reply {
   /// The numbers are sent.
   enum class Kind : std::uint8_t {
     kDone,
-    kErased,    ///< nothing was done, and the write lists the ids of the rows at `base`
-    kLost,      ///< nothing was done, because the base is no longer readable
-    kUnknown,   ///< nothing was done, because the origin was restored to a time before the base
-    kRepeated,  ///< nothing was done, because a copy of the clone has delivered some of the work
+    /// Nothing was done, and lists of erased rows follow. If an erasure has none, the write lists
+    /// the ids of the rows at `base`.
+    kErased,
+    kLost,       ///< nothing was done, because the base is no longer readable
+    kUnknown,    ///< nothing was done, because the origin was restored to a time before the base
+    kRepeated,   ///< nothing was done, because a copy of the clone has delivered some of the work
+    kConverted,  ///< nothing was merged, because the target has become a typed graph
   };
   Kind kind = Kind::kDone;
   std::string graph = {};
@@ -80,11 +86,14 @@ struct Reply {
   std::optional<CommitId> base = {};
   std::optional<CommitId> commit = {};
   std::uint64_t erased_at = 0;
+  std::int64_t now_ms = 0;
   std::string rules = {};
+  /// The replica may store rows that are erased or hidden. The download is then whole.
+  bool must_forget = false;
   std::vector<FirstName> first_names = {};
   /// The target contains so many of Request::unmerged.
   std::uint64_t merged = 0;
-  /// Step::kStart gives the id under which a rebase must send the pick of each of those.
+  /// Step::kName gives the id under which a rebase must send the pick of each of those.
   std::vector<CommitId> picks = {};
   std::uint64_t replayed = 0;
   std::uint64_t request = 0;
@@ -93,13 +102,13 @@ struct Reply {
 
   static auto members(auto& x) {
     auto& receipt = *x.merge.receipt;  // NOLINT(bugprone-unchecked-optional-access): see `merge`
-    return std::tie(x.kind, x.graph, x.base, x.commit, x.erased_at, x.rules, x.first_names,
-                    x.merged, x.picks, x.replayed, x.request, x.merge, x.merge.outcome,
-                    x.merge.changes, x.merge.schema, receipt.commit, receipt.version.value,
-                    receipt.position.value, receipt.sequence.value, receipt.nodes_inserted,
-                    receipt.nodes_updated, receipt.nodes_deleted, receipt.edges_inserted,
-                    receipt.edges_updated, receipt.edges_deleted, receipt.key,
-                    receipt.key_valid_until_ms);
+    return std::tie(x.kind, x.graph, x.base, x.commit, x.erased_at, x.now_ms, x.rules,
+                    x.must_forget, x.first_names, x.merged, x.picks, x.replayed, x.request, x.merge,
+                    x.merge.outcome, x.merge.changes, x.merge.schema, receipt.commit,
+                    receipt.version.value, receipt.position.value, receipt.sequence.value,
+                    receipt.nodes_inserted, receipt.nodes_updated, receipt.nodes_deleted,
+                    receipt.edges_inserted, receipt.edges_updated, receipt.edges_deleted,
+                    receipt.key, receipt.key_valid_until_ms);
   }
 };
 

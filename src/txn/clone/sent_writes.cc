@@ -110,6 +110,34 @@ Status send_download(const history::Store& store, const CommitView* from, const 
   return send_change(store, from, to, std::move(head), contents, out);
 }
 
+Result<bool> has_hidden_rows(const history::Store& store, const CommitView& from,
+                             const table::Image& seen, const CommitView& to) {
+  const std::vector<schema::TypeRef> earlier = schema::types_of(from.image.schema());
+  const std::vector<schema::TypeRef> types = schema::types_of(to.image.schema());
+  const std::vector<Continued> continued =
+      continuation_of(from.image.schema(), to.image.schema(), Match::kById);
+  BRAID_ASSIGN(
+      const history::WrittenRows written,
+      history::WrittenRows::between(store, *to.root, from, to, merge::written_id_bytes_max(store)));
+  std::size_t paired_tables = 0;
+  for (std::size_t i = 0; i < types.size(); ++i) {
+    const std::optional<std::size_t> paired = continued[i].type;
+    if (!paired) continue;
+    ++paired_tables;
+    const history::PairedTable table{earlier[*paired], types[i], continued[i].properties};
+    history::RowPairs pairs(store, from.image, to.image, table);
+    BRAID_TRY(pairs.start(written, {}, {}));
+    for (;; pairs.pop()) {
+      BRAID_ASSIGN(const bool has_pair, pairs.fill());
+      if (!has_pair) break;
+      if (pairs.after()) continue;
+      BRAID_ASSIGN(const auto visible, seen.find(table.before->id, pairs.id()));
+      if (!visible) return true;
+    }
+  }
+  return paired_tables < earlier.size();
+}
+
 Result<std::vector<OwnWrite>> own_writes(const history::Store& store, const manifest::Root& root,
                                          Position after) {
   std::vector<OwnWrite> writes;
@@ -120,7 +148,8 @@ Result<std::vector<OwnWrite>> own_writes(const history::Store& store, const mani
     if (write.batch.scope.branch == manifest::kMainIncarnation &&
         write.batch.operations.front().surface != commit::kDownloadSurface &&
         (write.meta || own_footprint(write) != nullptr))
-      writes.push_back({record.position});
+      writes.push_back(
+          {record.position, write.meta ? std::optional(write.meta->id) : std::nullopt});
     return store.step_commit();
   }));
   return writes;

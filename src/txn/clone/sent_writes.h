@@ -21,8 +21,15 @@ enum class Contents : std::uint8_t {
 Status send_download(const history::Store& store, const history::CommitView* from,
                      const history::CommitView& to, Contents contents, StreamWriter& out);
 
+/// Whether `to` lacks a row of `from` that `seen` lacks too, or lacks one of its tables. `seen` is
+/// the commit of `from` as the caller sees it today, so such a row has become hidden.
+Result<bool> has_hidden_rows(const history::Store& store, const history::CommitView& from,
+                             const table::Image& seen, const history::CommitView& to);
+
 struct OwnWrite {
   Position position;
+  /// The commit of main that has this work. It is absent for an idle write.
+  std::optional<CommitId> id = {};
   /// The origin gets the commit under this id instead of its own.
   std::optional<CommitId> sent_id = {};
 };

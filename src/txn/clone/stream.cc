@@ -15,13 +15,14 @@ namespace braid::clones {
 namespace {
 
 constexpr std::string_view kStreamMagic = "BRAIDCLN";
-constexpr char kStreamVersion = 1;
+constexpr char kStreamVersion = 2;
 constexpr std::size_t kStartBytes = kStreamMagic.size() + 1;
 constexpr std::size_t kFrameHeadBytes = 5;
 constexpr std::size_t kChecksumBytes = 8;
 constexpr std::size_t kCollectedBytes = std::size_t{64} << 10U;
 constexpr std::size_t kResidentBytes = std::size_t{1} << 20U;
 constexpr std::size_t kTableSectionBytes = std::size_t{2} << 20U;
+constexpr std::size_t kErasedListsMax = std::size_t{1} << 24U;
 constexpr std::size_t kStreamTablesMax = std::size_t{1} << 18U;
 
 /// Each checksum covers the frames before it too.
@@ -151,6 +152,10 @@ Status Stream::seal(history::Charge memory) {
 Status Stream::index_frame(Part part, std::string payload, std::uint64_t begin, std::uint64_t end) {
   if (part == Part::kMessage && begin == kStartBytes) {
     message_ = std::move(payload);
+    return Unit{};
+  }
+  if (part == Part::kErasedIds && writes_.empty() && erased_ids_.size() < kErasedListsMax) {
+    erased_ids_.push_back(begin);
     return Unit{};
   }
   if (part == Part::kWrite && writes_.size() < kWritesMax) {

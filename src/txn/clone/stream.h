@@ -18,7 +18,14 @@
 namespace braid::clones {
 
 /// The letters are sent.
-enum class Part : char { kMessage = 'M', kWrite = 'W', kRows = 'R', kError = 'X', kEnd = 'Z' };
+enum class Part : char {
+  kMessage = 'M',
+  kWrite = 'W',
+  kRows = 'R',
+  kErasedIds = 'E',
+  kError = 'X',
+  kEnd = 'Z'
+};
 
 /// A frame holds at least one whole row.
 inline constexpr std::size_t kFrameBytesMax = std::size_t{256} << 20U;
@@ -72,6 +79,8 @@ class Stream {
   /// It is empty if the stream has only writes.
   const std::string& message() const { return message_; }
   const std::vector<Write>& writes() const { return writes_; }
+  /// The offsets of the frames that list erased rows.
+  const std::vector<std::uint64_t>& erased_ids() const { return erased_ids_; }
   /// Reads the payload of the frame at `offset`, and moves that to the next frame.
   Result<std::string> payload_at(std::uint64_t& offset) const;
 
@@ -82,6 +91,7 @@ class Stream {
   env::Spool spool_;
   std::string message_;
   std::vector<Write> writes_;
+  std::vector<std::uint64_t> erased_ids_;
   std::size_t table_count_ = 0;
 };
 

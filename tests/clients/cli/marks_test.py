@@ -92,6 +92,7 @@ class Marks(KillCase):
         for number in range(2):
             self.mutate("main", f"CREATE (:P {{k: '{number}'}})")
         self.clean()
+        self.braid("erase --node P other --yes --if-exists")  # a cleanup makes one erasure count
         self.assertIsNone(self.json(f"erase --node P {key} --yes --if-exists").get("position"))
         self.assertEqual(self.json("verify")["findings"], [])
 

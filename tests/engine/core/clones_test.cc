@@ -77,9 +77,9 @@ TEST_F(Clones, AStreamWithAnyByteChangedOrMissingIsRefusedAndChangesNothing) {
 
 TEST_F(Clones, ALaterVersionAndAnOversizedFrameAreNamed) {
   Graph clone = new_clone("clone");
-  const auto later = pull(clone, tampered(origin_, [](std::string& bytes) { bytes[8] = 2; }, {}));
+  const auto later = pull(clone, tampered(origin_, [](std::string& bytes) { bytes[8] = 3; }, {}));
   ASSERT_EQ(code_of(later), ErrorCode::unsupported);
-  EXPECT_EQ(*later.error().detail("found"), "2");
+  EXPECT_EQ(*later.error().detail("found"), "3");
   const auto large = pull(
       clone, tampered(origin_, [](std::string& bytes) { bytes.replace(10, 4, 4, '\xff'); }, {}));
   ASSERT_EQ(code_of(large), ErrorCode::resource_limit);

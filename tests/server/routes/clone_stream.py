@@ -22,7 +22,7 @@ def first_request(step):
     xxh3 = ctypes.CDLL("libxxhash.so.0").XXH3_128bits_withSeed
     xxh3.restype = Hash
     members = [step, "", "main", "clones/test", "test", 0, 0, "", "", 0, 0, 0, 0, 0, 0, 0, ""]
-    stream, checksum = b"BRAIDCLN\1", 0
+    stream, checksum = b"BRAIDCLN\2", 0
     for kind, payload in (ord("M"), b"".join(map(cell, members))), (ord("Z"), b""):
         seed = ctypes.c_uint64(checksum + kind)
         checksum = xxh3(payload, ctypes.c_size_t(len(payload)), seed).low

@@ -129,7 +129,7 @@ class ServedClones(IdentityCase):
     def test_a_body_that_is_no_stream_is_refused(self):
         self.start_origin()
         for route in "fetch", "exchange":
-            for body, status in (b"", 400), (b"{}" * 20, 400), (b"BRAIDCLN\x01M\x01", 400):
+            for body, status in (b"", 400), (b"{}" * 20, 400), (b"BRAIDCLN\x02M\x01", 400):
                 response = self.request("POST", f"clones/{route}", body, token="token-admin",
                                         headers={"Content-Type": "application/vnd.braid.clone"})
                 self.assertEqual(response.status, status)

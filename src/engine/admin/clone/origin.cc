@@ -12,6 +12,7 @@
 #include "engine/core/merges.h"
 #include "engine/statements/stored_rows.h"
 #include "txn/clone/continuation.h"
+#include "txn/clone/erased_ids.h"
 #include "txn/clone/received_write.h"
 #include "txn/clone/sent_writes.h"
 #include "txn/commit/clone_state.h"
@@ -70,8 +71,10 @@ class OriginCall {
     BRAID_ASSIGN(const auto root, core_.root());
     BRAID_TRY(history::find_branch(*root, request_.branch));
     reply_.erased_at = root->layers->erased_at().value;
-    BRAID_TRY(request_.step == Step::kFetch ? fetch(root) : serve_writer());
+    BRAID_TRY(request_.step == Step::kFetch ? fetch(root) : serve_writer(*root));
+    reply_.now_ms = store_.log.now_ms();
     BRAID_TRY(out.add(clones::Part::kMessage, encode(std::move(reply_))));
+    for (const std::string& list : erased_ids_) BRAID_TRY(out.add(clones::Part::kErasedIds, list));
     if (!download_) return Unit{};
     return clones::send_download(store_, download_->from ? &*download_->from : nullptr,
                                  download_->to, download_->contents, out);
@@ -129,14 +132,21 @@ class OriginCall {
       BRAID_ASSIGN(from, exported_view(core_.store(), request_.base));
     }
     // The replica has the rows that passed the rules then, even if they are withheld now.
-    if (from && store_.rows != nullptr)
+    if (from && store_.rows != nullptr) {
       from->image = from->image.restricted(store_.row_filter(store_, from->version()));
+      BRAID_ASSIGN(const CommitView seen, history::view_of(store_, *root, from->branch.head));
+      BRAID_ASSIGN(const bool hides, clones::has_hidden_rows(store_, *from, seen.image, to));
+      if (hides) from.reset();
+    }
+    reply_.must_forget = !request_.graph.empty() && !from && (!has_copy || store_.rows != nullptr);
     download_ = {std::move(from), std::move(to), clones::Contents::kRows};
     return Unit{};
   }
 
-  Status serve_writer() {
-    BRAID_TRY(permit_.core({need::all_rows(), exporting().only_if(request_.step != Step::kPush)}));
+  Status serve_writer(const manifest::Root& root) {
+    const bool is_question = request_.step == Step::kCount || request_.step == Step::kName;
+    BRAID_TRY(permit_.core(
+        {need::all_rows(), exporting().only_if(request_.step != Step::kPush && !is_question)}));
     BRAID_TRY(manifest::check_branch_name(request_.name));
     if (store_.roots.get()->branches.role() != manifest::Role::kPlain) {
       return Error(ErrorCode::unsupported, "a clone can be the origin only of replicas")
@@ -144,7 +154,11 @@ class OriginCall {
     }
     auto& turns = core_.slot<CloneTurns>().by_name;
     const env::Lock turn(turns.at(base::xxh3_128(request_.name).low % turns.size()));
-    BRAID_TRY(request_.step == Step::kStart ? start() : send_and_merge());
+    if (request_.step == Step::kName) {
+      BRAID_TRY(name_picks());
+    } else {
+      BRAID_TRY(request_.step == Step::kStart ? start() : send_and_merge(root));
+    }
     return count_merged();
   }
 
@@ -194,9 +208,8 @@ class OriginCall {
   }
 
   Status start() {
-    BRAID_TRY(name_picks());
     BRAID_ASSIGN(const std::uint64_t open, twins_.open_request());
-    if (open != 0 && reply_.merged < request_.unmerged.size()) {
+    if (open != 0 && !request_.unmerged.empty()) {
       return Error(ErrorCode::precondition_failed,
                    "a rebase would repeat the commits of the clone's open merge request")
           .with("request", open)
@@ -212,6 +225,11 @@ class OriginCall {
   /// Sets the reply's commit to the head of the twin, and returns that.
   Result<CommitView> describe(const std::string& twin) {
     BRAID_ASSIGN(const auto root, core_.root());
+    // The clone would take a row that has an erased key again for the erased one.
+    if (root->layers->erased_at().value != reply_.erased_at) {
+      return Error(ErrorCode::busy, "the origin has erased rows during the transfer")
+          .with("remedy", "repeat the command");
+    }
     BRAID_ASSIGN(CommitView head, merge::head_view(store_, root, twin));
     reply_.commit = history::info_of(head.branch).commit;
     const auto& names = root->catalogs->first_names();
@@ -258,9 +276,15 @@ class OriginCall {
     return Unit{};
   }
 
-  Status list_ids() {
+  /// If an erasure has no list, the clone compares its ids with those that remain at the base.
+  Status tell_erasures(const manifest::Root& root, bool knows_base) {
+    BRAID_ASSIGN(clones::ErasuresSince since,
+                 clones::erasures_since(root, Position{request_.erased_at}));
+    erased_ids_ = std::move(since.lists);
+    reply_.kind = since.is_complete || knows_base ? Reply::Kind::kErased : Reply::Kind::kUnknown;
+    if (since.is_complete || !knows_base) return Unit{};
     BRAID_ASSIGN(std::optional<CommitView> base, exported_view(store_, reply_.base));
-    reply_.kind = base ? Reply::Kind::kErased : Reply::Kind::kLost;
+    if (!base) reply_.kind = Reply::Kind::kLost;
     if (base) download_ = {std::nullopt, *std::move(base), clones::Contents::kIds};
     return Unit{};
   }
@@ -274,14 +298,25 @@ class OriginCall {
     return found.error();
   }
 
-  Status send_and_merge() {
+  Result<bool> is_converted_since(const std::string& twin) const {
+    BRAID_ASSIGN(const auto root, core_.root());
+    BRAID_ASSIGN(const CommitView own, merge::head_view(store_, root, twin));
+    BRAID_ASSIGN(const CommitView target, merge::head_view(store_, root, request_.branch));
+    return own.image.schema().is_schemaless() != target.image.schema().is_schemaless();
+  }
+
+  Status send_and_merge(const manifest::Root& root) {
     BRAID_ASSIGN(const std::size_t known, skip_replayed());
     BRAID_ASSIGN(const bool is_known, knows(reply_.base));
+    if (request_.erased_at != reply_.erased_at) return tell_erasures(root, is_known);
     if (!is_known) {
       reply_.kind = Reply::Kind::kUnknown;
       return Unit{};
     }
-    if (request_.erased_at != reply_.erased_at) return list_ids();
+    // A part that the origin has already needs no twin, and its commits may have expired.
+    if (request_.step == Step::kCount ||
+        (request_.step == Step::kSend && known > 0 && known == stream_->writes().size()))
+      return Unit{};
     BRAID_ASSIGN(const std::optional<std::string> twin, twins_.find(reply_.base));
     BRAID_ASSIGN(const bool repeats, repeats_delivered_work());
     if (!twin || repeats) {
@@ -291,19 +326,30 @@ class OriginCall {
     for (const clones::Stream::Write& frames : std::span(stream_->writes()).subspan(known))
       BRAID_TRY(replay(*twin, frames));
     BRAID_TRY(twins_.delete_others(*twin));
-    if (request_.step == Step::kPush) return twins_.push(*twin, reply_);
     if (request_.step == Step::kSend) {
       BRAID_TRY(describe(*twin));
       return Unit{};
     }
-    BRAID_ASSIGN(const std::optional<std::string> next, twins_.pull(*twin, reply_.merge));
-    if (!next) return Unit{};
-    BRAID_ASSIGN(CommitView to, describe(*next));
-    BRAID_ASSIGN(CommitView from, merge::head_view(store_, to.root, *twin));
+    BRAID_ASSIGN(const bool is_converted, is_converted_since(*twin));
+    if (is_converted) {
+      reply_.kind = Reply::Kind::kConverted;
+      return Unit{};
+    }
+    return request_.step == Step::kPush ? twins_.push(*twin, reply_) : pull_onto(*twin);
+  }
+
+  Status pull_onto(const std::string& twin) {
+    BRAID_ASSIGN(const std::optional<std::string> next, twins_.pull(twin, reply_.merge));
+    const bool is_whole = request_.rules != reply_.rules;
+    if (!next && (!is_whole || reply_.merge.outcome == MergeResult::Outcome::kConflicts))
+      return Unit{};
+    BRAID_ASSIGN(CommitView to, describe(next.value_or(twin)));
+    BRAID_ASSIGN(CommitView from, merge::head_view(store_, to.root, twin));
     if (history::info_of(from.branch).commit != reply_.base)
       return Error(ErrorCode::busy, "another writer has changed the clone's branch; pull again")
-          .with("branch", *twin);
+          .with("branch", twin);
     download_ = {std::move(from), std::move(to)};
+    if (is_whole) download_->from.reset();
     return Unit{};
   }
 
@@ -329,6 +375,7 @@ class OriginCall {
   const clones::Request& request_;
   Twins twins_;
   Reply reply_;
+  std::vector<std::string> erased_ids_;
   std::optional<Download> download_;
 };
 
@@ -348,6 +395,7 @@ Status answer_request(Graph& graph, GraphCore& core, bool writes, const env::Spo
   history::Charge memory(store);
   BRAID_TRY(memory.grow(kMemoryPerMessageByte * stream->message().size()));
   BRAID_ASSIGN(const clones::Request request, clones::decode_request(stream->message()));
+  if (!stream->erased_ids().empty()) return clones::damaged_stream("a clone lists no erased rows");
   if (writes == (request.step == Step::kFetch))
     return clones::damaged_stream("its request was sent to the wrong route");
   return OriginCall(graph, core, stream, request).answer(out);

@@ -4,6 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
+#include "base/util/error_reason.h"
 #include "base/util/references.h"
 #include "engine/core/merges.h"
 #include "txn/clone/continuation.h"
@@ -41,12 +44,54 @@ Error copy_has_delivered() {
       .with("remedy", "run \"<@pull <rebase>>\", which leaves those commits out"_refs);
 }
 
+/// Adds the way on to an error that the origin would repeat whenever it gets this commit.
+Error refusal_of_commit(const Error& error, const CommitId& commit) {
+  const std::string* const resource = error.detail("resource");
+  const std::string* const given = error.detail("remedy");
+  std::string first = given != nullptr ? base::marked_text(error, *given) + ". Otherwise " : "";
+  if (resource != nullptr && *resource == "request_body_bytes")
+    first = "raise <serve.max_load_size> of the origin's <@serve>. Otherwise "_refs;
+  return base::without_detail(base::without_detail(error, "remedy"), "commit")
+      .with("commit", commit.to_string())
+      .with("remedy",
+            first + fmt::format("run \"<@pull <rebase> <resolve {}=theirs>>\", which discards this "
+                                "commit and keeps the clone's other work"_refs,
+                                commit.to_string()));
+}
+
+/// The origin names a commit that it could not replay by the id under which it was sent.
+Error with_way_on(const Error& error, std::span<const clones::OwnWrite> writes) {
+  const std::string* const named = error.detail("commit");
+  if (named == nullptr || error.kind() == ErrorKind::kUnavailable ||
+      error.kind() == ErrorKind::kCorrupt || error.code() == ErrorCode::busy)
+    return error;
+  for (const clones::OwnWrite& write : writes) {
+    if (write.id && write.sent_id.value_or(*write.id).to_string() == *named)
+      return refusal_of_commit(error, *write.id);
+  }
+  return error;
+}
+
 bool overrules_clone(const MergeResult& pull) {
   using enum ConflictResolution::Choice;
   const auto is_lost = [](const MergeConflict& each) {
     return each.resolution && each.resolution->choice != kOurs && each.resolution->choice != kBoth;
   };
   return pull.unlisted_conflicts > 0 || std::ranges::any_of(pull.conflicts, is_lost);
+}
+
+Status check_pushed(const OriginAnswer& answer, bool has_work) {
+  if (answer.is(Reply::Kind::kUnknown)) return origin_was_restored();
+  if (answer.is(Reply::Kind::kRepeated)) return copy_has_delivered();
+  if (answer.is(Reply::Kind::kDone) || !has_work) return Unit{};
+  if (answer.is(Reply::Kind::kConverted)) {
+    return Error(ErrorCode::unsupported,
+                 "no merge crosses the origin's conversion to a typed graph")
+        .with("remedy", "run \"<@pull>\", which lists the commits that cannot be merged"_refs);
+  }
+  return Error(ErrorCode::history_reclaimed,
+               "the origin has expired the commit on which the clone's work is based")
+      .with("remedy", "run \"<@pull <rebase>>\", and then push again"_refs);
 }
 
 CommitId head_id(const CommitView& head) {
@@ -105,7 +150,7 @@ Result<OriginAnswer> ask_origin(const Origin& origin, const TransferOptions& opt
   BRAID_TRY(stream->seal());
   BRAID_ASSIGN(Reply reply, clones::decode_reply(stream->message()));
   if (reply.merged > request.unmerged.size() ||
-      reply.picks.size() != (request.step == Step::kStart ? request.unmerged.size() : 0))
+      reply.picks.size() != (request.step == Step::kName ? request.unmerged.size() : 0))
     return clones::damaged_stream("its answer has a wrong number of commits");
   return OriginAnswer{stream, std::move(reply)};
 }
@@ -135,7 +180,8 @@ Transfer::Transfer(GraphCore& core, const Origin& origin, const TransferOptions&
       caller_(std::move(caller)),
       store_(history::with_budget(core.store(), caller_.get())),
       stored_(state),
-      state_(std::move(state)) {
+      state_(std::move(state)),
+      began_ms_(core.env().clock.now_ms()) {
   if (!options.location.empty()) state_.origin = options.location;
 }
 
@@ -158,23 +204,59 @@ WriteOptions Transfer::write_options(std::string_view branch) const {
   return options;
 }
 
+// Only the origin knows its limits, so a request that exceeds one is divided.
 Result<OriginAnswer> Transfer::send(clones::Request request, const manifest::Root& root,
                                     std::span<const clones::OwnWrite> writes) {
+  std::size_t part_max = clones::kWritesMax;
+  bool is_divided = false;
   for (const Step last_step = request.step;;) {
-    const std::span<const clones::OwnWrite> part =
-        writes.first(std::min(writes.size(), clones::kWritesMax));
+    const std::span<const clones::OwnWrite> part = writes.first(std::min(writes.size(), part_max));
+    const bool is_last = part.size() == writes.size() && (part.empty() || !is_divided);
+    request.step = is_last ? last_step : Step::kSend;
+    Result<OriginAnswer> answer = ask_origin(origin_, options_, request, [&](auto& out) -> Status {
+      for (const clones::OwnWrite& write : part)
+        BRAID_TRY(clones::send_write(store_, root, write, out));
+      return Unit{};
+    });
+    if (!answer && answer.error().code() == ErrorCode::resource_limit && !part.empty()) {
+      const bool was_alone = part.size() == 1 && request.step == Step::kSend;
+      part_max = (part.size() + 1) / 2;
+      is_divided = true;
+      if (!was_alone) continue;
+      request.step = Step::kCount;  // an erasure must arrive, and may make the commit smaller
+      BRAID_ASSIGN(OriginAnswer news, ask_origin(origin_, options_, request));
+      if (!news.is(Reply::Kind::kDone)) return news;
+      const std::optional<CommitId>& id = part.front().id;
+      return id ? refusal_of_commit(answer.error(), *id) : answer.error();
+    }
+    if (!answer) return with_way_on(answer.error(), part);
+    report_.sent += answer->reply.replayed;
+    if (is_last || !answer->is(Reply::Kind::kDone)) return answer;
+    request.base = answer->reply.base;
     writes = writes.subspan(part.size());
-    request.step = writes.empty() ? last_step : Step::kSend;
-    BRAID_ASSIGN(OriginAnswer answer,
-                 ask_origin(origin_, options_, request, [&](auto& out) -> Status {
-                   for (const clones::OwnWrite& write : part)
-                     BRAID_TRY(clones::send_write(store_, root, write, out));
-                   return Unit{};
-                 }));
-    report_.sent += answer.reply.replayed;
-    if (writes.empty() || !answer.is(Reply::Kind::kDone)) return answer;
-    request.base = answer.reply.base;
   }
+}
+
+clones::Request Transfer::naming(clones::Request request,
+                                 std::span<const OwnCommit> unmerged) const {
+  for (const OwnCommit& own : unmerged.first(std::min(unmerged.size(), kNamedCommitsMax))) {
+    const auto picked = state_.picked.find(own.commit.id);
+    request.unmerged.push_back(own.commit.id);
+    request.sent_as.push_back(picked != state_.picked.end() ? picked->second : own.commit.id);
+  }
+  return request;
+}
+
+Status Transfer::skip_merged(std::span<const OwnCommit>& unmerged, std::size_t left,
+                             const CommitId& head) {
+  for (std::size_t merged = kNamedCommitsMax; merged == kNamedCommitsMax && unmerged.size() > left;
+       unmerged = unmerged.subspan(merged)) {
+    BRAID_ASSIGN(const OriginAnswer answer,
+                 ask_origin(origin_, options_, naming(request_for(Step::kCount), unmerged)));
+    merged = answer.reply.merged;
+    note_merged(unmerged, merged, head);
+  }
+  return Unit{};
 }
 
 void Transfer::note_merged(std::span<const OwnCommit> unmerged, std::size_t count,
@@ -184,18 +266,17 @@ void Transfer::note_merged(std::span<const OwnCommit> unmerged, std::size_t coun
 }
 
 Result<OriginAnswer> Transfer::exchange(clones::Request request, const CommitView& head) {
-  BRAID_ASSIGN(const std::vector<OwnCommit> unmerged, unmerged_commits(store_, *head.root, state_));
-  for (const OwnCommit& own : unmerged) {
-    const auto picked = state_.picked.find(own.commit.id);
-    request.unmerged.push_back(own.commit.id);
-    request.sent_as.push_back(picked != state_.picked.end() ? picked->second : own.commit.id);
-  }
+  BRAID_ASSIGN(const std::vector<OwnCommit> commits, unmerged_commits(store_, *head.root, state_));
+  std::span<const OwnCommit> unmerged = commits;
+  BRAID_TRY(skip_merged(unmerged, kNamedCommitsMax, head_id(head)));
   std::vector<clones::OwnWrite> writes;
-  if (request.step != Step::kStart) {
+  if (request.step != Step::kStart && request.step != Step::kCount) {
     BRAID_ASSIGN(writes, clones::own_writes(store_, *head.root, state_.sent));
   }
-  BRAID_ASSIGN(OriginAnswer answer, send(std::move(request), *head.root, writes));
+  BRAID_ASSIGN(OriginAnswer answer, send(naming(std::move(request), unmerged), *head.root, writes));
   note_merged(unmerged, answer.reply.merged, head_id(head));
+  unmerged = unmerged.subspan(answer.reply.merged);
+  if (answer.reply.merged == kNamedCommitsMax) BRAID_TRY(skip_merged(unmerged, 0, head_id(head)));
   if (!answer.is(Reply::Kind::kDone) || writes.empty()) return answer;
   state_.base = answer.reply.base;
   state_.shared = head_id(head);
@@ -207,7 +288,7 @@ commit::CloneState Transfer::state_after(const Reply& reply, const CommitView& h
                                          const CommitId& id, const schema::Schema& schema) const {
   commit::CloneState next = state_;
   next.must_expire =
-      next.must_expire ||
+      next.must_expire || reply.must_forget ||
       (head.branch.head && (next.erased_at.value != reply.erased_at || next.rules != reply.rules));
   if (next.merged == head_id(head)) next.merged = id;
   next.base = reply.commit;
@@ -215,7 +296,7 @@ commit::CloneState Transfer::state_after(const Reply& reply, const CommitView& h
   next.sent = head.root->position;
   if (overrules_clone(reply.merge)) next.overruled = head.root->position;
   next.erased_at = Position{reply.erased_at};
-  next.rules = reply.rules;
+  next.rules = reply.must_forget ? std::string(kUnsettledRules) : reply.rules;
   next.pulled_ms = core_.env().clock.now_ms();
   next.first_names.clear();
   const std::vector<std::uint64_t> ids = clones::schema_ids(schema);
@@ -295,7 +376,21 @@ Status Transfer::pull_replica(const PullOptions& options) {
   if (!options.at.empty()) state_.is_pinned = options.at != state_.branch;
   if (state_.is_pinned)
     request.at = options.at.empty() && state_.base ? state_.base->to_string() : options.at;
-  BRAID_TRY(download([&](const CommitView&) { return ask_origin(origin_, options_, request); }));
+  const auto ask = [&](const CommitView&) { return ask_origin(origin_, options_, request); };
+  BRAID_ASSIGN(OriginAnswer answer, download(ask));
+  if (!std::exchange(answer.reply.must_forget, false)) return Unit{};
+  // The second commit of the download restores the edges that this takes with the nodes, and lets
+  // the first one expire.
+  BRAID_TRY(erase_absent_rows());
+  MergeResult first = std::move(report_.merge);
+  BRAID_TRY(download([&](const CommitView&) -> Result<OriginAnswer> { return answer; }));
+  if (first.receipt && report_.merge.receipt) {
+    first.receipt->commit = report_.merge.receipt->commit;
+    first.receipt->version = report_.merge.receipt->version;
+    first.receipt->position = report_.merge.receipt->position;
+    first.receipt->sequence = report_.merge.receipt->sequence;
+  }
+  report_.merge = std::move(first);
   return Unit{};
 }
 
@@ -307,8 +402,9 @@ Result<TransferReport> Transfer::pull(const PullOptions& options) {
   if (!options.at.empty())
     return Error(ErrorCode::bad_request, "only a replica can be pinned with <at>"_refs);
   BRAID_TRY(delete_rebase_branch());
+  const bool is_rebase = decides_commits(options);
   const auto ask = [&](const CommitView& head) {
-    clones::Request request = request_for(Step::kPull);
+    clones::Request request = request_for(is_rebase ? Step::kCount : Step::kPull);
     request.strategy = options.strategy;
     request.keep_both = options.keep_both;
     request.resolutions = options.resolutions;
@@ -317,13 +413,11 @@ Result<TransferReport> Transfer::pull(const PullOptions& options) {
   for (int erasures = 0; erasures <= kErasuresFollowedMax; ++erasures) {
     BRAID_ASSIGN(const OriginAnswer answer, download(ask));
     BRAID_TRY(store_state());
-    if (answer.is(Reply::Kind::kErased)) {
-      BRAID_TRY(follow_erasure(answer));
-      continue;
-    }
+    BRAID_TRY(follow_erasures(answer));
+    if (answer.is(Reply::Kind::kErased)) continue;
     if (answer.is(Reply::Kind::kUnknown) && !options.rebase) return origin_was_restored();
     if (answer.is(Reply::Kind::kRepeated) && !options.rebase) return copy_has_delivered();
-    if (!answer.is(Reply::Kind::kDone)) BRAID_TRY(start_again(options));
+    if (is_rebase || !answer.is(Reply::Kind::kDone)) BRAID_TRY(start_again(options, answer.reply));
     // The origin now deletes the old twin. If it does not hear of this, the next transfer does so.
     if (answer.has_download())
       static_cast<void>(ask_origin(origin_, options_, request_for(Step::kSend)).ok());
@@ -332,7 +426,7 @@ Result<TransferReport> Transfer::pull(const PullOptions& options) {
   return erasures_go_on();
 }
 
-Result<OriginAnswer> Transfer::push_head(const PushOptions& options) {
+Result<OriginAnswer> Transfer::push_head(const PushOptions& options, bool& has_work) {
   BRAID_ASSIGN(const auto root, core_.root());
   if (is_replica()) return commit::refusal_of_clone(*root, "push");
   BRAID_ASSIGN(const CommitView head, merge::head_view(store_, root, manifest::kMainBranch));
@@ -343,22 +437,18 @@ Result<OriginAnswer> Transfer::push_head(const PushOptions& options) {
   request.title = options.request;
   BRAID_ASSIGN(OriginAnswer answer, exchange(std::move(request), head));
   BRAID_TRY(store_state());
-  if (answer.is(Reply::Kind::kUnknown)) return origin_was_restored();
-  if (answer.is(Reply::Kind::kRepeated)) return copy_has_delivered();
-  if (!answer.is(Reply::Kind::kLost) || state_.merged == head_id(head)) return answer;
-  return Error(ErrorCode::history_reclaimed,
-               "the origin has expired the commit on which the clone's work is based")
-      .with("remedy", "run \"<@pull <rebase>>\", and then push again"_refs);
+  has_work = state_.merged != head_id(head);
+  return answer;
 }
 
 Result<TransferReport> Transfer::push(const PushOptions& options) {
   BRAID_TRY(core_.enter(write::Method::receive, write_options()));
   for (int erasures = 0; erasures <= kErasuresFollowedMax; ++erasures) {
-    BRAID_ASSIGN(const OriginAnswer answer, push_head(options));
-    if (answer.is(Reply::Kind::kErased)) {
-      BRAID_TRY(follow_erasure(answer));
-      continue;
-    }
+    bool has_work = false;
+    BRAID_ASSIGN(const OriginAnswer answer, push_head(options, has_work));
+    BRAID_TRY(follow_erasures(answer));
+    if (answer.is(Reply::Kind::kErased)) continue;
+    BRAID_TRY(check_pushed(answer, has_work));
     report_.merge = answer.reply.merge;
     report_.request = answer.reply.request;
     return finish();

@@ -4,12 +4,15 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <vector>
 
 #include "braid/clone.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/written_key.h"
 #include "txn/clone/messages.h"
 #include "txn/clone/sent_writes.h"
 #include "txn/commit/clone_state.h"
@@ -55,6 +58,11 @@ class Transfer {
   /// Returns the answer whose download is to be committed. Without one, nothing is.
   using AskForDownload = std::function<Result<OriginAnswer>(const history::CommitView& head)>;
 
+  /// As CloneState::rules, it differs from the origin's, so that the next download is whole.
+  static constexpr std::string_view kUnsettledRules = "unsettled";
+  /// A request names at most so many unmerged commits.
+  static constexpr std::size_t kNamedCommitsMax = 256;
+
   bool is_replica() const { return state_.name.empty(); }
   clones::Request request_for(clones::Step step) const;
   WriteOptions write_options(std::string_view branch = manifest::kMainBranch) const;
@@ -63,6 +71,10 @@ class Transfer {
                             std::span<const clones::OwnWrite> writes);
   /// Sends the writes that the origin lacks, and notes in the state what it then has.
   Result<OriginAnswer> exchange(clones::Request request, const history::CommitView& head);
+  /// Names the first of the commits in the request.
+  clones::Request naming(clones::Request request, std::span<const OwnCommit> unmerged) const;
+  /// Drops the commits that the target contains from the front, while more than `left` remain.
+  Status skip_merged(std::span<const OwnCommit>& unmerged, std::size_t left, const CommitId& head);
   void note_merged(std::span<const OwnCommit> unmerged, std::size_t count, const CommitId& head);
   /// Commits a download to main together with the state, and returns the answer that had it.
   Result<OriginAnswer> download(const AskForDownload& ask);
@@ -72,20 +84,41 @@ class Transfer {
   Result<TransferReport> finish();
 
   Status pull_replica(const PullOptions& options);
-  Result<OriginAnswer> push_head(const PushOptions& options);
+  /// `has_work` tells whether the target then lacks commits of the clone.
+  Result<OriginAnswer> push_head(const PushOptions& options, bool& has_work);
+
+  // In erasures.cc.
+  /// Erases the rows that the answer names, if it names any.
+  Status follow_erasures(const OriginAnswer& answer);
+  Result<std::set<TableRow>> rows_to_erase(const OriginAnswer& answer) const;
+  /// Erases every row that the head lacks.
+  Status erase_absent_rows();
+  Status erase_own_rows(const std::set<TableRow>& rows, std::string purpose);
+  Status expire_history();
 
   // In recovery.cc.
-  /// Erases the rows that the origin's list of ids lacks.
-  Status follow_erasure(const OriginAnswer& answer);
-  Status expire_history();
-  Status check_rebase(const PullOptions& options, std::span<const OwnCommit> unmerged) const;
-  /// Downloads everything for a clone whose base is gone, and picks its unmerged commits.
-  Status start_again(const PullOptions& options);
+  /// An unmerged commit in a rebase.
+  struct Pick {
+    OwnCommit own;
+    /// The id under which the origin gets the pick.
+    CommitId id = {};
+    bool is_left_out = false;
+    /// The caller has named the commit, to apply it or to leave it out.
+    bool is_decided = false;
+  };
+  /// Whether the options decide a commit, so that the pull is a rebase even if the base is there.
+  static bool decides_commits(const PullOptions& options);
+  /// Returns the commits that the target lacks under any id, and notes the others as merged.
+  Result<std::vector<Pick>> name_picks(const PullOptions& options, const history::CommitView& head);
+  /// `cause` is the origin's answer to the pull.
+  Status check_rebase(const PullOptions& options, clones::Reply::Kind cause,
+                      std::vector<Pick>& picks) const;
+  /// Downloads everything, and picks the unmerged commits.
+  Status start_again(const PullOptions& options, const clones::Reply& cause);
   Status rebase(const PullOptions& options, const OriginAnswer& start,
-                const history::CommitView& head, std::span<const OwnCommit> unmerged);
+                const history::CommitView& head, std::span<const Pick> picks);
   /// Returns the pick, if it has changed something. A conflict goes into the report.
-  Result<history::Revision> pick(const PullOptions& options, const OwnCommit& own,
-                                 bool may_restore);
+  Result<history::Revision> pick(const PullOptions& options, const Pick& planned, bool may_restore);
   Status delete_rebase_branch();
 
   GraphCore& core_;
@@ -96,6 +129,7 @@ class Transfer {
   commit::CloneState stored_;
   commit::CloneState state_;
   TransferReport report_;
+  std::int64_t began_ms_;
 };
 
 }  // namespace braid::engine

@@ -24,10 +24,12 @@
 #include "storage/manifest/hidden_branch.h"
 #include "storage/remote/storage.h"
 #include "storage/search/segment_cache.h"
+#include "txn/clone/erased_ids.h"
 #include "txn/commit/hold.h"
 #include "txn/commit/returned_rows.h"
 #include "txn/history/outlines.h"
 #include "txn/load/erased_keys.h"
+#include "txn/maintenance/kept_versions.h"
 #include "txn/maintenance/truncation.h"
 #include "txn/merge/revision_commit.h"
 #include "txn/projection/runner.h"
@@ -82,6 +84,35 @@ Result<std::set<std::string>> key_entries_of(const history::Store& store,
   return entries;
 }
 
+Result<std::vector<NamedRow>> names_to_erase(const history::Store& store,
+                                             const manifest::Root& root,
+                                             const std::vector<RowName>& rows,
+                                             std::span<const TableId> tables) {
+  std::vector<NamedRow> names;
+  for (std::size_t i = 0; i < tables.size(); ++i)
+    names.push_back({rows[i], {TableRow(tables[i], rows[i].id)}});
+  if (!tables.empty()) return names;
+  BRAID_ASSIGN(names, resolve_row_names(root, rows));
+  BRAID_TRY(follow_keys(store, root, names));
+  BRAID_TRY(follow_conversions(store, root, names));
+  BRAID_TRY(follow_joins(store, root, names));
+  return names;
+}
+
+/// A replica may then have a row of which no version is left here.
+bool has_expired_since_erasure(const table::Layers& layers) {
+  return std::ranges::any_of(maintenance::expired_versions(layers), [&](const auto& branch) {
+    return !branch.second.empty() && branch.second.back().until > layers.erased_at();
+  });
+}
+
+/// A clone may have a named row of which the origin has no version.
+IdsByTable ids_for_clones(const ErasedEntity& entity) {
+  IdsByTable ids = entity.rows;
+  for (const auto& [table, named] : entity.named) ids[table].insert(named.begin(), named.end());
+  return ids;
+}
+
 std::optional<bool> keeps_object_versions(shared::Storage* storage) {
   if (storage == nullptr) return false;
   const store::Versioning versioning = storage->objects().versioning();
@@ -125,8 +156,9 @@ Error unmatched_rows(const std::vector<RowName>& rows) {
 
 }  // namespace
 
-Result<EraseReport> Eraser::erase_from(GraphCore& core, const EraseOptions& options) {
-  return Eraser(core, options).run_erasure();
+Result<EraseReport> Eraser::erase_from(GraphCore& core, const EraseOptions& options,
+                                       std::span<const TableId> tables) {
+  return Eraser(core, options, tables).run_erasure();
 }
 
 Result<EraseReport> Eraser::run_erasure() {
@@ -153,6 +185,7 @@ Result<EraseReport> Eraser::run_erasure() {
   core_.maintenance_->while_paused([&] {
     erased = gateway->while_paused([&]() -> Status {
       BRAID_TRY(core_.check_open());
+      BRAID_ASSIGN(has_clones_, clones::has_had_clones(core_.store(), *core_.roots_.get()));
       return rows.empty() ? erase_name(gateway, *options_.actor_name) : erase_rows(gateway, rows);
     });
   });
@@ -239,10 +272,8 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   BRAID_TRY(core_.drain_state());
   const auto root = core_.roots_.get();
   BRAID_TRY(refuse_unfinished_writes(*root));
-  BRAID_ASSIGN(std::vector<NamedRow> names, resolve_row_names(*root, rows));
-  BRAID_TRY(follow_keys(core_.store(), *root, names));
-  BRAID_TRY(follow_conversions(core_.store(), *root, names));
-  BRAID_TRY(follow_joins(core_.store(), *root, names));
+  BRAID_ASSIGN(const std::vector<NamedRow> names,
+               names_to_erase(core_.store(), *root, rows, tables_));
   BRAID_ASSIGN(const ErasedEntity entity, find_entity(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedJobs jobs, ErasedJobs::find(core_.store(), *root, entity, names));
   BRAID_ASSIGN(const ErasedComments comments,
@@ -264,7 +295,7 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
     BRAID_TRY(refuse_unless_repeated(unmatched_rows(report_.unmatched)));
   report_.derived_ids = entity.derived_ids;
   BRAID_ASSIGN(key_entries_, key_entries_of(core_.store(), root, entity));
-  report_.keeps_key_hashes = !key_entries_.empty();
+  report_.keeps_key_hashes = has_clones_ || !key_entries_.empty();
   report_.series = series.count();
   report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;
@@ -275,7 +306,8 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
     std::vector<state::StateWrite> marks;
     BRAID_TRY(ErasedMarks(core_.graph(), entity).append_removals(*root->state, marks));
     BRAID_ASSIGN(const bool has_rows, has_returned_rows(*root));
-    if (!has_rows && marks.empty()) return Unit{};
+    const bool may_have_copies = has_clones_ || has_expired_since_erasure(*root->layers);
+    if (!has_rows && marks.empty() && !may_have_copies) return Unit{};
   }
   BRAID_TRY(note_pending());
   BRAID_ASSIGN(erasure_.hash_of_rows, hash_on_main(core_.store(), entity));
@@ -305,6 +337,8 @@ Status Eraser::replace_history(const write::Gateway& gateway, const manifest::Ro
   request->writes.push_back(
       {std::string(commit::kErasureKey), state::position_value(layers->erased_at())});
   for (const std::string& key : key_entries_) request->writes.push_back({key, std::string()});
+  if (has_clones_)
+    clones::append_erased_ids(core_.store(), root, ids_for_clones(entity), request->writes);
   BRAID_TRY(redaction.append_removals(request->writes));
 
   // An expired edge is not found as a row, but its unique entries may name the node.

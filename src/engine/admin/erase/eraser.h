@@ -4,6 +4,7 @@
 #pragma once
 
 #include <set>
+#include <span>
 #include <string>
 
 #include "braid/erase.h"
@@ -20,10 +21,14 @@ struct ErasedEntity;
 
 class Eraser {
  public:
-  static Result<EraseReport> erase_from(GraphCore& core, const EraseOptions& options);
+  /// A clone gives the table of each of `options.rows`. Their texts are then ids, and no other form
+  /// of a row is searched for.
+  static Result<EraseReport> erase_from(GraphCore& core, const EraseOptions& options,
+                                        std::span<const TableId> tables = {});
 
  private:
-  Eraser(GraphCore& core, const EraseOptions& options) : core_(core), options_(options) {}
+  Eraser(GraphCore& core, const EraseOptions& options, std::span<const TableId> tables)
+      : core_(core), options_(options), tables_(tables) {}
 
   Result<EraseReport> run_erasure();
 
@@ -46,6 +51,8 @@ class Eraser {
 
   GraphCore& core_;
   const EraseOptions& options_;
+  std::span<const TableId> tables_;
+  bool has_clones_ = false;
   commit::Erasure erasure_;
   EraseReport report_;
   /// Of the rows or the name to erase.

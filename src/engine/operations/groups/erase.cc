@@ -119,9 +119,10 @@ void reply_notes(const Call& call, const EraseReport& report) {
         "guess of an erased value; see \"derived_ids\", and erase those rows too");
   }
   if (report.keeps_key_hashes) {
-    call.note("erasure_traces",
-              "a source may still have these rows, so salted hashes of their keys remain, by which "
-              "refreshes keep them out; the hashes can confirm a guess of a key");
+    call.note(
+        "erasure_traces",
+        "a source or a clone may still have these rows, so salted hashes of their keys remain "
+        "to keep them out; the hashes can confirm a guess of a key");
   }
   if (report.bucket_keeps_versions == false) return;
   call.note(
