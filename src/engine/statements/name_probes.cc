@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
-#include "base/util/similar_name.h"
+#include "base/util/misspelling.h"
 #include "base/util/warnings.h"
 #include "engine/statements/language.h"
 #include "query/plan/analysis.h"
@@ -49,10 +49,11 @@ Status probe_name(const NameProbe& probe, const runtime::Source& source,
   if (exists || missing.contains(probe) || missing.size() == kMissingMax) return Unit{};
   BRAID_ASSIGN(const auto names,
                index::names_in_use(source.image, set, source.indexes, kCandidatesMax));
-  missing.emplace(probe, probe.warning(names.empty() && !probe.is_property
-                                           ? "check that this branch has the data"
-                                           : base::did_you_mean(probe.name, names, std::identity{},
-                                                                base::in_backticks)));
+  std::string hint =
+      names.empty() && !probe.is_property ? "check that this branch has the data" : "";
+  if (const auto meant = base::misspelt_name(probe.name, names))
+    hint = "did you mean " + base::in_backticks(*meant) + "?";
+  missing.emplace(probe, probe.warning(hint));
   return Unit{};
 }
 

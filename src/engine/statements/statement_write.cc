@@ -18,6 +18,7 @@
 #include "engine/statements/session/deferred_reads.h"
 #include "engine/statements/stored_rows.h"
 #include "query/plan/external_calls.h"
+#include "query/runtime/condition_checks.h"
 #include "txn/commit/clone_state.h"
 #include "txn/history/ancestry_index.h"
 #include "txn/history/branches.h"
@@ -40,6 +41,8 @@ struct StatementBuild {
   CallerPointer caller;
   bool notes_reads = false;
   std::string branch;
+  /// False for a part of a statement, whose names are checked with the whole.
+  bool checks_names = false;
 
   /// The image of a write ends with it, so the views are built for the head of its branch.
   void build_in_background(const std::vector<TableId>& tables) const {
@@ -90,6 +93,12 @@ struct StatementBuild {
     if (compiled->is_volatile() && !allowance->is_in_sequencer)
       limited.workers = &core.env().workers;
     if (notes_reads) note_other_reads(source, limited, *domain_reads);
+    if (checks_names) {
+      datum::Budget budget(request.clock, limited.limits);
+      const algebra::Statement& statement = compiled->statement();
+      BRAID_TRY(runtime::refuse_misspelt_names(
+          statement, request.parameters, {source, request.options, budget, statement.f32_as}));
+    }
     BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request,
                                                  datum::Budget(request.clock, limited.limits)));
     runtime::Execution execution(*plan, source, std::move(limited));
@@ -232,8 +241,10 @@ Result<write::WriteRequest::Plan> plan_statement(
     request.random_seed = rehearsal->draws().random_seed;
     request.first_id = rehearsal->draws().first_id;
   }
+  const bool writes = compiled->writes();
   auto plan = plan_run(core, std::move(compiled), std::move(request), options, {returned},
                        std::move(vectors));
+  if (plan) plan->build.target<StatementBuild>()->checks_names = writes;
   if (plan && rehearsal != nullptr && returned != nullptr)
     plan->build = with_foreseen_rows(std::move(plan->build), returned, *rehearsal);
   return plan;

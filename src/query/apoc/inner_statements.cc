@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/apoc/inner_statements.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "base/util/error_reason.h"
 #include "query/plan/analysis.h"
 #include "query/plan/optimizer/guards.h"
+#include "query/runtime/condition_checks.h"
 #include "query/runtime/planning.h"
 
 namespace braid::apoc {
@@ -102,6 +104,11 @@ Result<BoundStatement> bind_inner(runtime::Context& context, std::string_view te
   BRAID_ASSIGN(Datum::List parameters, inner_parameters(compiled.statement, call.parameters));
   auto& plan = compiled.plans[optimizer::guard_outcomes(compiled.guarded, parameters)];
   if (plan == nullptr) {
+    const auto writes = [](const algebra::Operator& op) { return algebra::writes(op); };
+    if (std::ranges::any_of(context.spilling.plan, writes)) {
+      BRAID_TRY(
+          runtime::refuse_misspelt_names(compiled.statement, parameters, context.graph.context()));
+    }
     algebra::Statement resolved = compiled.statement;
     optimizer::resolve_guards(resolved.relation, parameters);
     algebra::mark_uses(resolved, context.request.recording(), true);

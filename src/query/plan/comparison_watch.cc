@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/plan/comparison_watch.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -49,6 +50,23 @@ bool is_date_or_instant(const datum::Datum& value) {
 }
 
 }  // namespace
+
+bool Alternative::is_made_up_for(const std::vector<Alternative>& failed, Tie tie) const {
+  if (all == nullptr) return false;
+  const Alternatives::Member& own = all->members[index];
+  std::set<std::size_t> failed_branches{own.branch};
+  for (const Alternative& each : failed) {
+    if (each.all == all) failed_branches.insert(all->members[each.index].branch);
+  }
+  return std::ranges::any_of(all->members, [&](const Alternatives::Member& other) {
+    // In `$id = 'all' OR n.id = $id`, the first branch finds no row.
+    if (failed_branches.contains(other.branch) || (own.reads_rows && !other.reads_rows))
+      return false;
+    const auto is_shared = [&other](std::size_t value) { return other.values.contains(value); };
+    return tie == Tie::nothing ||
+           std::ranges::any_of(tie == Tie::given_value ? own.given : own.values, is_shared);
+  });
+}
 
 bool is_misspelt(const datum::Datum& one, const datum::Datum& other) {
   if (one.type() == other.type()) return false;

@@ -8,6 +8,8 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +30,33 @@ struct StoredOrigin {
   friend bool operator==(const StoredOrigin&, const StoredOrigin&) = default;
 };
 
+/// The comparisons in the branches of one OR or CASE, or those that an AND negates.
+struct Alternatives {
+  struct Member {
+    std::size_t branch = 0;
+    /// Hashes of the literals, parameters, variables and properties that it compares.
+    std::set<std::size_t> values = {};
+    /// Those that it looks for. In `n.id = $x`, that is `$x`.
+    std::set<std::size_t> given = {};
+    bool reads_rows = false;
+  };
+  std::vector<Member> members = {};
+  /// A branch that never matches can only make the statement write less.
+  bool only_narrows = false;
+};
+
+struct Alternative {
+  /// What another branch must share with a comparison that can never match, to make up for it.
+  enum class Tie : std::uint8_t { given_value, any_value, nothing };
+
+  /// Null if the comparison has no alternatives.
+  std::shared_ptr<const Alternatives> all = {};
+  std::size_t index = 0;
+
+  /// Whether such a branch has no comparison in `failed`, which can never match.
+  bool is_made_up_for(const std::vector<Alternative>& failed, Tie tie = Tie::given_value) const;
+};
+
 struct ComparisonWatch {
   /// When Operand::check applies, and to which values.
   enum class Demand : std::uint8_t {
@@ -45,6 +74,10 @@ struct ComparisonWatch {
     std::vector<StoredOrigin> origins = {};
     /// Its other values stand in for missing ones, so they count only if an origin has a value.
     bool has_defaults = false;
+    /// The literals among those. They can match only a value that equals them.
+    std::vector<datum::Datum> placeholders = {};
+    /// A test of its type keeps values of the other types from the comparison.
+    functions::TypeSet admitted = functions::kAnyType;
   };
 
   std::array<Operand, 2> operands = {};
@@ -61,6 +94,7 @@ struct ComparisonWatch {
   bool admits_other_types = false;
   /// The rows that the statement has created do not count for the first operand.
   bool is_merge = false;
+  Alternative alternative = {};
 };
 
 /// Whether values of different types look like one value: a number, boolean or time and a text that

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/util/misspelling.h"
 #include "base/util/similar_name.h"
 #include "braid/schemaless.h"
 #include "server/policy/names.h"
@@ -26,7 +27,8 @@ bool are_numbered_alike(std::string one, std::string other) {
   return have_digits && one == other;
 }
 
-/// The name in use that `written` may stand for. `is_other(name)`: the policy tells the two apart.
+/// The graph or identity that `written` may stand for. `is_other(name)`: the policy tells the two
+/// apart.
 template <class Names, class IsOther>
 std::optional<std::string> meant_name(const std::string& written, const Names& in_use,
                                       const IsOther& is_other) {
@@ -156,8 +158,10 @@ Status check_against_rows(const PolicyFile& file, std::string_view graph,
     const auto check = [&](const char* what, const std::string& written,
                            const std::set<std::string>& in_use, const auto& is_other,
                            const char* otherwise) -> Status {
-      const auto meant =
-          in_use.contains(written) ? std::nullopt : meant_name(written, in_use, is_other);
+      if (in_use.contains(written)) return Unit{};
+      std::set<std::string> open = in_use;
+      std::erase_if(open, is_other);
+      const auto meant = base::misspelt_name(written, open);
       if (!meant) return Unit{};
       return row.place.error(
           fmt::format("no row of the graph {} has the {} \"{}\", so the rule misses \"{}\"; write "

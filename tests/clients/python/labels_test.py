@@ -174,7 +174,7 @@ class MissingNames(FolderCase):
                    "no edge has the type `knows`; did you mean `KNOWS`?",
                    "no edge has the property `name`; check its spelling")
         self.check(graph, "MATCH (p:Persn) DELETE p", self.LABEL)
-        self.check(graph, "MATCH (p:Person) SET p.a = p.nmae, p.b = rand()", self.PROPERTY)
+        self.check(graph, "MATCH (p:Person) SET p.b = rand() RETURN p.nmae", self.PROPERTY)
         for text in ["MATCH (p:Person)-[k:KNOWS]->() RETURN p.name, k.since, {a: 1}.other",
                      "EXPLAIN MERGE (n:New {x: 1})", "MERGE (n:New {x: 1})",
                      "MATCH (n:New {x: 1}) REMOVE n.x", "MATCH (n:New) DELETE n"]:

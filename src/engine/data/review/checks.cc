@@ -17,6 +17,7 @@
 #include "engine/statements/script.h"
 #include "query/plan/external_calls.h"
 #include "query/runtime/built_in_procedure.h"
+#include "query/runtime/condition_checks.h"
 
 namespace braid::engine {
 namespace {
@@ -102,6 +103,17 @@ runtime::Request request_for_check(GraphCore& core, const CallerPointer& caller)
   return request;
 }
 
+/// A misspelt name or a comparison that never matches would let every merge pass.
+Status refuse_unmeant_check(const SnapshotCore& target, const runtime::Source& source,
+                            const Result<BoundCheck>& bound, bool may_run) {
+  if (!bound) return bound.error();
+  runtime::Request request = request_for_check(*target.core(), target.caller());
+  request.parameters = bound->parameters;
+  embed_search_text(*target.core(), request);
+  return runtime::refuse_unmeant_conditions(bound->query->statement(), source, std::move(request),
+                                            may_run);
+}
+
 /// A procedure may read anything.
 bool calls_any_procedure(const algebra::Statement& statement) {
   bool is_found = false;
@@ -181,7 +193,8 @@ Status validate_checks(const Snapshot& snapshot, std::span<const review::Check> 
   const Parameters commits{{"base", any_commit}, {"source", any_commit}};
   for (const review::Check& check : checks) {
     const Result<BoundCheck> bound = bind_check(*head->core(), check, head->catalog(), commits);
-    if (!bound) return bound.error().with("check", check.name);
+    const Status is_fit = refuse_unmeant_check(*head, head->source(), bound, false);
+    if (!is_fit) return is_fit.error().with("check", check.name);
   }
   return Unit{};
 }
@@ -208,10 +221,15 @@ Result<CheckRun> run_checks(GraphCore& core, const CallerPointer& caller,
   std::atomic<bool> varies = false;
   for (const review::Check& check : checks) {
     review::CheckResult result{check.name};
-    if (const Status ran = run_on_preview(head, *preview, check, commits, result, varies); !ran) {
+    Status outcome = run_on_preview(head, *preview, check, commits, result, varies);
+    if (outcome && result.passed()) {
+      outcome = refuse_unmeant_check(head, preview->source(),
+                                     bind_check(core, check, preview->catalog(), commits), true);
+    }
+    if (!outcome) {
       varies = true;
-      core.views().note_failure(ran.error());
-      result.error = ran.error();
+      core.views().note_failure(outcome.error());
+      result.error = outcome.error();
     }
     if (warns && result.passed() && preview->catalog()->schema().is_schemaless()) {
       const Status ran = warn_of_unused_names(head, *preview, check, commits, result, varies);

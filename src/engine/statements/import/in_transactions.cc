@@ -24,6 +24,7 @@
 #include "engine/statements/stored_rows.h"
 #include "query/plan/batch_parts.h"
 #include "query/plan/external_calls.h"
+#include "query/runtime/condition_checks.h"
 #include "query/runtime/passed_rows.h"
 
 namespace braid::engine {
@@ -178,8 +179,13 @@ class BatchedStatement {
     BRAID_ASSIGN(const auto whole, queries_of(core_).compile(query_, head->catalog()));
     if (!whole->statement().outputs.empty()) BRAID_TRY(head->check(Action::kRead));
     BRAID_ASSIGN(request_.parameters, whole->bind(parameters_));
-    BRAID_TRY(runtime::Context(head->source(), request_, whole->statement())
-                  .evaluator.check_parameters(whole->statement().relation));
+    runtime::Context context(head->source(), request_, whole->statement());
+    BRAID_TRY(context.evaluator.check_parameters(whole->statement().relation));
+    // The batches of an earlier attempt may have removed a name.
+    if (whole->writes() && !series_.has_begun()) {
+      BRAID_TRY(runtime::refuse_misspelt_names(whole->statement(), request_.parameters,
+                                               context.graph.context()));
+    }
     serve_load_csv(request_, core_.options().open, options_.caller.get());
     erased_at_ = head->root().layers->erased_at();
     parts_ = algebra::split_into_batches(whole->statement());
@@ -306,6 +312,7 @@ class BatchedStatement {
             .low;
     if (call_ == 0) {
       request.first_id.reset();
+      request.options.threads = 1;  // other threads would not watch their comparisons
       request.temporary_bytes_max = QueryOptions().temporary_bytes_max;
     }
     HeldRows batch(budget_);

@@ -171,6 +171,13 @@ void demand_later(Expectation expectation, const Expression& value, const Static
   };
 }
 
+/// Whether a test of its type keeps every value of an operand from the comparison.
+bool is_kept_away(const ComparisonContext& context, const StaticType& left,
+                  const StaticType& right) {
+  return (left.known() != 0 && (left.known() & context.admitted[0]) == 0) ||
+         (right.known() != 0 && (right.known() & context.admitted[1]) == 0);
+}
+
 /// `member`: the type of the right side, or of its elements.
 void attach_watch(ComparisonWatch watch, Typed& left, Typed& right, const StaticType& member) {
   const auto is_literal = [](const Typed& side) {
@@ -197,6 +204,7 @@ void attach_watch(ComparisonWatch watch, Typed& left, Typed& right, const Static
     std::ranges::copy_if(*inferred.origins, std::back_inserter(operand.origins),
                          [](const auto& origin) { return origin.depth == 0 || origin.depth == 1; });
     operand.has_defaults = inferred.has_other_origin;
+    if (inferred.placeholders != nullptr) operand.placeholders = *inferred.placeholders;
   }
   if (!is_needed) return;
   left.value.watch = right.value.watch = std::make_shared<const ComparisonWatch>(std::move(watch));
@@ -205,6 +213,36 @@ void attach_watch(ComparisonWatch watch, Typed& left, Typed& right, const Static
 }
 
 }  // namespace
+
+const ComparisonContext& Comparisons::context_at(SourceSpan span) const {
+  static const ComparisonContext kNone;
+  const auto found = contexts_.find({span.byte, span.length});
+  return found == contexts_.end() ? kNone : found->second;
+}
+
+void Comparisons::relax(Watch& watch) const {
+  const ComparisonContext& context = context_at(watch.span);
+  watch.alternative = context.alternative;
+  for (Watch::Operand& operand : watch.operands) {
+    // Each value may be meant for another alternative.
+    if (context.is_tied && operand.demand >= Watch::Demand::each)
+      operand.demand = Watch::Demand::some_written;
+    if (context.tests_default) operand.admitted = 0;
+    if (!operand.check || operand.admitted == kAnyType) continue;
+    operand.check = [types = operand.admitted,
+                     check = std::move(operand.check)](const datum::Datum& value) {
+      return (type_set(value.type()) & types) != 0 ? check(value) : Status(Unit{});
+    };
+  }
+}
+
+void Comparisons::finish() {
+  std::vector<Error> kept;
+  for (std::size_t i = 0; i < problems_.size(); ++i) {
+    if (!failed_[i].is_made_up_for(failed_)) kept.push_back(problems_[i]);
+  }
+  problems_ = std::move(kept);
+}
 
 void Comparisons::align(Typed& left, Typed& right, const StaticType& member, Comparison test,
                         Watch& watch) {
@@ -224,7 +262,9 @@ void Comparisons::align(Typed& left, Typed& right, const StaticType& member, Com
       const Expectation expectation{other, watch.span, conversion, !is_left && watch.has_list,
                                     test <= Comparison::not_equal};
       // The types of two declared operands are checked once.
-      if (!is_left || !type.inferred.is_declared) expect(expectation, operand.value, type);
+      if ((!is_left || !type.inferred.is_declared) &&
+          !is_kept_away(context_at(watch.span), left.type, right.type))
+        expect(expectation, operand.value, type);
       if (!is_settled_by_schema(type) || conversion.kind == ScalarKind::date ||
           expectation.has_words())
         demand_later(expectation, operand.value, type, watch.operands[is_left ? 0 : 1]);
@@ -246,7 +286,8 @@ bool Comparisons::read_planned_times(Typed& left, Typed& right, const StaticType
   if ((scalar_types(given_type) & kString) == 0) return false;
   const bool is_bound = plan.is_certain && test > Comparison::not_equal;
   // Another row's property may rightly have other texts too.
-  plan.is_certain = plan.is_certain && given_type.inferred.origins == nullptr;
+  plan.is_certain =
+      plan.is_certain && given_type.inferred.origins == nullptr && !context_at(watch.span).is_tied;
   Expression& given = of_left ? right.value : left.value;
   const Expression& column = of_left ? left.value : right.value;
   const Conversion::Day day = bounding_day(test, of_left.has_value());
@@ -261,13 +302,18 @@ bool Comparisons::read_planned_times(Typed& left, Typed& right, const StaticType
   }
   if (!failure) add(failure.error().message(), watch.span);
   if (!has_forms || watch.has_list) return false;
-  if (of_right) std::swap(left, right);
+  if (of_right) {
+    std::swap(left, right);
+    std::swap(watch.operands[0], watch.operands[1]);
+  }
   return true;
 }
 
 Expression Comparisons::compare(Typed left, Typed right, std::optional<Comparison> comparison,
                                 SourceSpan span, bool is_merge) {
   Watch watch{.span = span, .has_list = !comparison, .is_merge = is_merge};
+  for (const std::size_t side : {0U, 1U})
+    watch.operands[side].admitted = context_at(span).admitted[side];
   StaticType member = right.type;
   if (!comparison) {
     member = right.type.element();
@@ -290,11 +336,20 @@ Expression Comparisons::compare(Typed left, Typed right, std::optional<Compariso
   Expression out{.kind = watch.has_list ? Expression::Kind::in_list : Expression::Kind::compare};
   if (watch.assumes_utc) out.value = datum::Datum::boolean(true);
   if (!watch.has_list) out.comparison = test;
+  relax(watch);
   attach_watch(std::move(watch), left, right, member);
   out.operands.push_back(std::move(left.value));
   out.operands.push_back(std::move(right.value));
   if (out.comparison == test) return out;
   return algebra::unary(Expression::Kind::negation, std::move(out));
+}
+
+Expression Comparisons::unchecked_equality(Typed left, Typed right, SourceSpan span) const {
+  Comparisons unchecked(schema_);
+  unchecked.contexts_[{span.byte, span.length}].is_tied = true;
+  Expression test = unchecked.compare(std::move(left), std::move(right), Comparison::equal, span);
+  for (Expression& operand : test.operands) operand.watch = nullptr;
+  return test;
 }
 
 Expression Comparisons::has_property(const Variable& element, const std::string& name, Typed wanted,
@@ -311,7 +366,10 @@ Expression Comparisons::has_property(const Variable& element, const std::string&
 
 void Comparisons::expect_texts(Typed& left, Typed& right, bool is_pattern, SourceSpan span) {
   Watch watch{.span = span, .needs_texts = true};
-  if (left.type.inferred.is_declared || right.type.inferred.is_declared) {
+  const ComparisonContext& context = context_at(span);
+  for (const std::size_t side : {0U, 1U}) watch.operands[side].admitted = context.admitted[side];
+  if ((left.type.inferred.is_declared || right.type.inferred.is_declared) &&
+      !is_kept_away(context, left.type, right.type)) {
     Expectation text{{kString}, span};
     expect(text, left.value, left.type);
     demand_later(text, left.value, left.type, watch.operands[0]);
@@ -320,6 +378,7 @@ void Comparisons::expect_texts(Typed& left, Typed& right, bool is_pattern, Sourc
     expect(text, right.value, right.type);
     demand_later(std::move(text), right.value, right.type, watch.operands[1]);
   }
+  relax(watch);
   attach_watch(std::move(watch), left, right, right.type);
 }
 
@@ -341,8 +400,11 @@ void Comparisons::add(const Problem& problem, SourceSpan span) {
   const auto is_same = [&](const Error& known) {
     return known.message() == *problem && known.span() && known.span()->byte == span.byte;
   };
-  if (problem && problems_.size() < kProblemsMax && std::ranges::none_of(problems_, is_same))
-    problems_.push_back(algebra::never_matches(*problem, span));
+  if (!problem || std::ranges::any_of(problems_, is_same)) return;
+  const auto is_final = [](const algebra::Alternative& each) { return each.all == nullptr; };
+  if (std::cmp_greater_equal(std::ranges::count_if(failed_, is_final), kProblemsMax)) return;
+  problems_.push_back(algebra::never_matches(*problem, span));
+  failed_.push_back(context_at(span).alternative);
 }
 
 }  // namespace braid::cypher

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "query/lang/cypher/comparison_context.h"
 #include "query/lang/cypher/warnings.h"
 #include "query/plan/expression.h"
 
@@ -23,9 +24,15 @@ class Comparisons {
  public:
   explicit Comparisons(const schema::Schema& schema) : schema_(schema) {}
 
+  /// Call these before the first comparison of a statement, and after its last.
+  void begin(const SyntaxTree& tree) { contexts_ = comparison_contexts(tree); }
+  void finish();
+
   /// `comparison`: nothing for IN.
   algebra::Expression compare(Typed left, Typed right, std::optional<datum::Comparison> comparison,
                               SourceSpan span, bool is_merge = false);
+  /// `left = right`, where another comparison of the same values makes the checks.
+  algebra::Expression unchecked_equality(Typed left, Typed right, SourceSpan span) const;
   /// `element.name = wanted`, for the braces of a pattern.
   algebra::Expression has_property(const Variable& element, const std::string& name, Typed wanted,
                                    SourceSpan span, bool is_merge);
@@ -38,6 +45,9 @@ class Comparisons {
  private:
   using Watch = algebra::ComparisonWatch;
 
+  const ComparisonContext& context_at(SourceSpan span) const;
+  /// Applies the context of the comparison to its watch, which is otherwise complete.
+  void relax(Watch& watch) const;
   /// In a typed graph. `member`: the type of the right side, or of its elements.
   void align(Typed& left, Typed& right, const StaticType& member, datum::Comparison test,
              Watch& watch);
@@ -50,7 +60,10 @@ class Comparisons {
   void add(const Problem& problem, SourceSpan span);
 
   const schema::Schema& schema_;
+  ComparisonContexts contexts_;
   std::vector<Error> problems_;
+  /// One for each problem.
+  std::vector<algebra::Alternative> failed_;
 };
 
 }  // namespace braid::cypher

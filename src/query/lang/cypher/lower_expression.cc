@@ -264,7 +264,7 @@ Typed Lowerer::lower_case(const Term& term, const Scope& scope) {
   Typed out{{.kind = Expression::Kind::choice}, null_type()};
   const auto add_value = [&](const Term& written) {
     Typed value = lower(written, scope);
-    out.type.include(value.type);
+    out.type.include_choice(value.type, value.value);
     out.value.operands.push_back(std::move(value.value));
   };
   for (std::size_t index = has_subject ? 1 : 0; index + 1 < term.operands.size(); index += 2) {

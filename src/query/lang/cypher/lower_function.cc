@@ -60,10 +60,15 @@ std::vector<std::string_view> Lowerer::intrinsic_function_names() {
 
 Typed Lowerer::lower_call(const Term& term, const Scope& scope) {
   const functions::Definition* definition = functions::find(term.name);
-  Typed out = definition == nullptr ? lower_intrinsic(term, scope)
-                                    : Typed{algebra::call(definition->scalar, {})};
-  if (definition != nullptr)
+  Typed out;
+  if (definition == nullptr) {
+    out = lower_intrinsic(term, scope);
+  } else if (is_comparing_function(term.name)) {
+    out = lower_comparing_call(term, *definition, scope);
+  } else {
+    out.value = algebra::call(definition->scalar, {});
     out.type = lower_arguments(term, *definition, scope, out.value.operands);
+  }
   if (term.name == "apoc.convert.tojson" && !error_)
     out.value.operands[0] = with_described_elements(std::move(out.value.operands[0]), statement_);
   if (term.is_distinct) {
@@ -101,7 +106,7 @@ Typed Lowerer::lower_intrinsic(const Term& term, const Scope& scope) {
   StaticType any_operand = null_type();
   for (const Term* operand : term.operands) {
     Typed argument = lower_as(*operand, intrinsic->argument, cited(term.name), scope);
-    any_operand.include(argument.type);
+    any_operand.include_choice(argument.type, argument.value);
     out.operands.push_back(std::move(argument.value));
   }
   if (term.name == "id" && statement_.has_integer_ids) {

@@ -44,6 +44,7 @@ Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree,
                                                     const Surroundings& surroundings) {
   element_parameters_ = {surroundings.element_parameters.begin(),
                          surroundings.element_parameters.end()};
+  comparisons_.begin(tree);
   statement_.mode = tree.mode;
   statement_.has_integer_ids = tree.has_integer_ids;
   if (tree.used_database != nullptr) lower_use(*tree.used_database);
@@ -55,6 +56,7 @@ Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree,
           {std::move(column.name), column.variable.slot, {}, column_type(column.variable.type)});
     }
   }
+  comparisons_.finish();
   finish_imports();
   check_commands(tree);
   if (error_) return *error_;

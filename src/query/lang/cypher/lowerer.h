@@ -232,6 +232,13 @@ class Lowerer {
   /// Turns the lowered reduce() of the first three operands into allReduce().
   Typed lower_all_reduce(const Term& term, Expression reduction, Scope& inner);
 
+  // lower_comparing_call.cc
+  static bool is_comparing_function(std::string_view name);
+  Typed lower_comparing_call(const Term& term, const functions::Definition& definition,
+                             const Scope& scope);
+  /// The element of the list that equals the value, or else the value. Both are used repeatedly.
+  Expression as_equal_element(const Typed& value, const Typed& list, SourceSpan span);
+
   // lower_function.cc
   Typed lower_call(const Term& term, const Scope& scope);
   Typed lower_intrinsic(const Term& term, const Scope& scope);

@@ -98,6 +98,22 @@ void StaticType::include(const StaticType& other) {
   }
 }
 
+void StaticType::include_choice(const StaticType& other, const algebra::Expression& value) {
+  constexpr std::size_t kPlaceholdersMax = 64;
+  std::vector<datum::Datum> all;
+  for (const Inferred* const each : {&std::as_const(inferred), &other.inferred}) {
+    if (each->placeholders != nullptr)
+      all.insert(all.end(), each->placeholders->begin(), each->placeholders->end());
+  }
+  if (value.kind == algebra::Expression::Kind::literal && !value.value.is_null())
+    all.push_back(value.value);
+  include(other);
+  // Any further ones count as ordinary values.
+  all.resize(std::min(all.size(), kPlaceholdersMax));
+  if (!all.empty())
+    inferred.placeholders = std::make_shared<const std::vector<datum::Datum>>(std::move(all));
+}
+
 const Variable* Scope::find(std::string_view name) const {
   if (const auto found = variables.find(name); found != variables.end()) return &found->second;
   if (ungrouped != nullptr && ungrouped->variables.contains(name)) return nullptr;

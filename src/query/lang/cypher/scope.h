@@ -82,6 +82,8 @@ struct Inferred {
   const Term* labels = nullptr;
   /// `stored` stands for the elements of a Vector, which are widened by a cast.
   bool is_vector = false;
+  /// The literals that coalesce() or CASE may give in place of such a property.
+  std::shared_ptr<const std::vector<datum::Datum>> placeholders = {};
 };
 
 /// What a value may be, besides null. The compiler rejects a use that fits none of the `types`.
@@ -107,6 +109,8 @@ struct StaticType {
   StaticType lenient() const;
   /// Infers that the value may also be of that type. Start from null_type().
   void include(const StaticType& other);
+  /// The same for an operand of coalesce(), or a result of CASE.
+  void include_choice(const StaticType& other, const algebra::Expression& value);
 };
 
 inline StaticType null_type() { return {.inferred = {0, 0}}; }

@@ -104,11 +104,11 @@ Clash clash_of(const Datum& left, const Datum& right, const ComparisonWatch& wat
 
 /// The clash for which a comparison with these samples is refused.
 Clash refused_clash(std::span<const Datum> lefts, std::span<const Datum> rights,
-                    const ComparisonWatch& watch) {
+                    const ComparisonWatch& watch, bool admits_other_types) {
   for (const Datum& left : lefts) {
     for (const Datum& right : rights) {
       Clash clash = clash_of(left, right, watch);
-      if (clash && (!watch.admits_other_types || algebra::is_misspelt(clash->first, clash->second)))
+      if (clash && (!admits_other_types || algebra::is_misspelt(clash->first, clash->second)))
         return clash;
     }
   }
@@ -132,10 +132,40 @@ bool is_other_form(const Datum& one, const Datum& other) {
   return number(one) == number(other);
 }
 
-/// Calls `is_last` with the property of the stored rows that have the labels, until it returns
-/// true. It may omit the rows that `by_value` does not find. The indexes of the label and of the
-/// property are read in turn, so the shorter one bounds the work.
-Status visit_stored(Context& context, const StoredOrigin& origin, index::Lookup by_value,
+bool is_placeholder(const ComparisonWatch& watch, std::size_t side, const Datum& value) {
+  return std::ranges::any_of(watch.operands[side].placeholders, [&](const Datum& each) {
+    return std::is_eq(datum::order(each, value));
+  });
+}
+
+/// Whether a test of the type keeps all of these values from the comparison.
+bool are_guarded(std::span<const Datum> samples, const ComparisonWatch::Operand& operand) {
+  return !samples.empty() && std::ranges::none_of(samples, [&](const Datum& each) {
+    return (functions::type_set(each.type()) & operand.admitted) != 0;
+  });
+}
+
+/// What an alternative must share with a comparison of these values, which can never match.
+algebra::Alternative::Tie tie_for(std::span<const Datum> lefts, std::span<const Datum> rights,
+                                  const ComparisonWatch& watch) {
+  using enum algebra::Alternative::Tie;
+  if (watch.alternative.all == nullptr || watch.admits_other_types) return given_value;
+  if (watch.alternative.all->only_narrows) return nothing;
+  for (const Datum& left : lefts) {
+    for (const Datum& right : rights) {
+      const Clash clash = clash_of(left, right, watch);
+      if (clash &&
+          (watch.needs_texts || clash->first.is(Type::list) || clash->second.is(Type::list) ||
+           algebra::is_misspelt(clash->first, clash->second)))
+        return given_value;
+    }
+  }
+  return any_value;
+}
+
+}  // namespace
+
+Status visit_stored(const ReadContext& context, const StoredOrigin& origin, index::Lookup by_value,
                     const std::function<bool(const Datum&)>& is_last) {
   constexpr std::size_t kRowsPerView = 1024;
   const Source& source = context.source;
@@ -154,8 +184,7 @@ Status visit_stored(Context& context, const StoredOrigin& origin, index::Lookup 
     BRAID_TRY(context.budget.step(16));
     // A view holds the rows that it has read. This one has no read set and no changes.
     if (turn % kRowsPerView == 0) {
-      graph.emplace(ReadContext{source, context.request.options, context.budget,
-                                context.graph.context().f32_as});
+      graph.emplace(ReadContext{source, context.options, context.budget, context.f32_as});
     }
     const std::size_t at = turn % lookups.size();
     if (cursors[at] == nullptr) {
@@ -174,8 +203,6 @@ Status visit_stored(Context& context, const StoredOrigin& origin, index::Lookup 
     if (!value.is_null() && is_last(value)) return Unit{};
   }
 }
-
-}  // namespace
 
 ComparisonChecks::ComparisonChecks(Context& context, bool is_write)
     : context_(context), is_write_(is_write), memory_(context.budget) {}
@@ -197,6 +224,10 @@ void ComparisonChecks::add_samples(Site& site, std::size_t side, const Datum& va
   for (const Datum& one :
        is_list&& value.is(Type::list) ? value.elements() : std::span(&value, 1)) {
     if (site.is_settled && (!is_given(*site.watch, side) || samples.size() > kSamplesMax)) return;
+    if (is_placeholder(*site.watch, 1 - side, one)) {
+      site.meets_placeholder = true;
+      continue;
+    }
     if (one.is_null() || (one.is(Type::list) && one.elements().empty()) ||
         std::ranges::any_of(samples, [&](const Datum& each) { return is_represented(one, each); }))
       continue;
@@ -235,7 +266,8 @@ Status ComparisonChecks::note(const Expression& operand, const Column& values) {
   for (std::size_t row = 0; row < values.size(); ++row) {
     if (site->is_settled && !samples_all && (!is_checked || side.has_passed)) break;
     const Datum& value = borrow(values, row, scratch);
-    if (value.is_null() || value.is_identical(side.last)) continue;
+    if (value.is_null() || value.is_identical(side.last) || is_placeholder(watch, at, value))
+      continue;
     if (is_checked && !side.has_passed) {
       Status passed = watch.operands[at].check(value);
       if (!passed && demand != WatchDemand::some_written) return passed;
@@ -254,7 +286,7 @@ Result<bool> ComparisonChecks::add_first_stored(Site& site, std::size_t side) {
   bool is_found = false;
   for (const StoredOrigin& origin : site.watch->operands[side].origins) {
     if (site.is_settled) break;
-    BRAID_TRY(visit_stored(context_, origin, {}, [&](const Datum& value) {
+    BRAID_TRY(visit_stored(context_.graph.context(), origin, {}, [&](const Datum& value) {
       if (value.is(Type::list) && value.elements().empty()) return false;
       add_samples(site, side, value, origin.depth == 1);
       return is_found = true;
@@ -280,7 +312,7 @@ Status ComparisonChecks::add_matching_stored(Site& site, std::size_t side) {
     for (const index::Lookup& lookup :
          is_list ? std::span(&all, 1) : std::span<const index::Lookup>(by_type)) {
       if (site.is_settled) return Unit{};
-      BRAID_TRY(visit_stored(context_, origin, lookup, [&](const Datum& value) {
+      BRAID_TRY(visit_stored(context_.graph.context(), origin, lookup, [&](const Datum& value) {
         add_samples(site, side, value, is_list);
         return site.is_settled;
       }));
@@ -337,10 +369,14 @@ Result<std::optional<Error>> ComparisonChecks::fault_of(Site& site) {
     BRAID_ASSIGN(const bool has_values, add_first_stored(site, at));
     if (site.is_settled || (!has_values && watch.operands[at].has_defaults)) return none;
   }
-  const Clash clash = refused_clash(left.samples, right.samples, watch);
-  if (!clash) return none;
+  const Clash clash = refused_clash(left.samples, right.samples, watch,
+                                    watch.admits_other_types || site.meets_placeholder);
+  if (!clash || are_guarded(left.samples, watch.operands[0]) ||
+      are_guarded(right.samples, watch.operands[1]))
+    return none;
   for (const std::size_t at : {0U, 1U}) BRAID_TRY(add_matching_stored(site, at));
   if (site.is_settled) return none;
+  site.tie = tie_for(left.samples, right.samples, watch);
   auto types = std::pair(functions::type_set(clash->first.type()),
                          functions::type_set(clash->second.type()));
   if (watch.operands[0].origins.empty() && !watch.operands[1].origins.empty())
@@ -352,16 +388,23 @@ Result<std::optional<Error>> ComparisonChecks::fault_of(Site& site) {
 
 Status ComparisonChecks::finish() {
   BRAID_TRY(has_memory_);
+  std::vector<std::pair<const Site*, Error>> faults;
+  std::vector<algebra::Alternative> failed;
   for (Site& site : sites_) {
-    BRAID_ASSIGN(const std::optional<Error> fault, fault_of(site));
+    BRAID_ASSIGN(std::optional<Error> fault, fault_of(site));
     if (!fault) continue;
-    if (!site.is_inner) return *fault;
-    const SourceSpan& span = site.watch->span;
+    faults.emplace_back(&site, *std::move(fault));
+    failed.push_back(site.watch->alternative);
+  }
+  for (const auto& [site, fault] : faults) {
+    if (site->watch->alternative.is_made_up_for(failed, site->tie)) continue;
+    if (!site->is_inner) return fault;
+    const SourceSpan& span = site->watch->span;
     return base::without_span(
-        base::rewritten(*fault,
+        base::rewritten(fault,
                         fmt::format("in an inner statement, at line {}, column {}: {}", span.line,
-                                    span.column, fault->message()),
-                        fault->details()));
+                                    span.column, fault.message()),
+                        fault.details()));
   }
   return Unit{};
 }

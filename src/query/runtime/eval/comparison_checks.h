@@ -8,6 +8,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <unordered_map>
@@ -15,10 +16,18 @@
 
 #include "query/plan/comparison_watch.h"
 #include "query/runtime/batch.h"
+#include "storage/index/secondary.h"
 
 namespace braid::runtime {
 
 struct Context;
+struct ReadContext;
+
+/// Calls `is_last` with the property of the visible stored rows that have the labels, until it
+/// returns true. It may omit the rows that `by_value` does not find. The indexes of the label and
+/// of the property are read in turn, so the shorter one bounds the work. It records no read.
+Status visit_stored(const ReadContext& context, const algebra::StoredOrigin& origin,
+                    index::Lookup by_value, const std::function<bool(const Datum&)>& is_last);
 
 class ComparisonChecks {
  public:
@@ -30,6 +39,8 @@ class ComparisonChecks {
   Status note(const algebra::Expression& operand, const Column& values);
   /// For a literal or a parameter, which has been checked before.
   void note(const algebra::Expression& operand, const Datum& value);
+  /// Has the comparison judged even if it is never evaluated, by the stored values alone.
+  void include(const algebra::Expression& operand) { site_of(operand); }
   /// `type_error` if a comparison has met values, and can never match. It adds nothing to the read
   /// set. More values may follow.
   Status finish();
@@ -50,6 +61,10 @@ class ComparisonChecks {
     bool is_inner = false;
     bool is_settled = false;
     std::array<Side, 2> sides = {};
+    /// A value equals a placeholder of the other side, so it is no sample.
+    bool meets_placeholder = false;
+    /// Set by fault_of().
+    algebra::Alternative::Tie tie = algebra::Alternative::Tie::given_value;
   };
 
   /// Null if there is no memory for it.

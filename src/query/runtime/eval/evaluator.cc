@@ -57,19 +57,27 @@ void Evaluator::swap(Evaluator& other) noexcept {
 
 Status Evaluator::check_parameters(const algebra::Relation& plan) {
   if (parameters_.empty() || context_.graph.schema().is_schemaless()) return Unit{};
-  Status outcome = Unit{};
+  std::vector<Error> faults;
+  std::vector<algebra::Alternative> failed;
   const auto check = [&](const Expression& operand) {
-    if (operand.watch == nullptr || !outcome) return;
+    if (operand.watch == nullptr) return;
     const auto& wanted = operand.watch->operands[operand.watched_side];
     if (wanted.demand != algebra::ComparisonWatch::Demand::at_start) return;
+    Status outcome = Unit{};
     if (operand.kind == Kind::parameter) {
       outcome = wanted.check(parameters_[operand.slot]);
     } else if (const auto values = unwatched(operand, {1})) {  // its own error may be guarded
       outcome = wanted.check((**values)[0]);
     }
+    if (outcome) return;
+    faults.push_back(outcome.error());
+    failed.push_back(operand.watch->alternative);
   };
   algebra::visit_all(plan, {.on_expression = check});
-  return outcome;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    if (!failed[i].is_made_up_for(failed)) return faults[i];
+  }
+  return Unit{};
 }
 
 void Evaluator::watch_comparisons() {
