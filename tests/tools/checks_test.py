@@ -199,6 +199,14 @@ class Style(CheckTest):
         self.append("src/storage/log/log.cc", "#include <fmt/ranges.h>\n")
         self.assert_green("check_style")
 
+    def test_a_limit_is_red_unless_it_is_a_cap_or_listed(self):
+        self.append("src/txn/commit/commit.h", "constexpr env::Cap kKeysMax{64, 2, kSpills};\n")
+        self.assert_green("check_style")
+        self.append("src/txn/commit/commit.h", "constexpr int kRowsMax = 64;\n")
+        self.red("src/txn/commit/commit.h", "limit: kRowsMax")
+        self.write("tools/limits.txt", "src/txn/commit/commit.h kRowsMax\n")
+        self.assert_green("check_style")
+
     def test_the_core_header_of_fmt_is_red(self):
         self.plant("#include <fmt/core.h>", "banned")
 

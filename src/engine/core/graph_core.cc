@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/core/graph_core.h"
 
+#include "base/env/cap.h"
 #include "base/env/memory_file_system.h"
 #include "base/env/real.h"
 #include "base/util/error_reason.h"
@@ -27,6 +28,17 @@
 
 namespace braid::engine {
 namespace {
+
+/// The caps (base/env/cap.h) that are options. All of them spill.
+CoreOptions with_tiny_caps(CoreOptions options) {
+  options.inline_budget = {.rows_max = 4, .bytes_max = 1'000};
+  options.load = {.rows_bytes = 250, .piece_rows = 2, .keys_max = 2};
+  options.maintenance.fold_fragments = 4;
+  options.maintenance.fold.small_fragments_max = 2;
+  options.maintenance.pack_records = 4;
+  options.query.batch_rows = 3;
+  return options;
+}
 
 // A living writer proves its last group within about 100 ms (docs/decisions/0029).
 constexpr std::int64_t kProofWaitMs = 250;
@@ -142,7 +154,7 @@ GraphCore::GraphCore(Token, env::Env& env, std::shared_ptr<env::FileSystem> file
                      const CoreOptions& options, GraphId graph)
     : files_(std::move(files)),
       env_{files_ == nullptr ? env.files : *files_, env.clock, env.random, env.workers},
-      options_(options),
+      options_(env::kHasTinyCaps ? with_tiny_caps(options) : options),
       graph_(graph),
       views_(&env_.workers) {
   options_.log.failpoints = &failpoints_;

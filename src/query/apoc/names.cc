@@ -2,6 +2,7 @@
 // db.labels(), db.relationshipTypes() and db.propertyKeys() in a schemaless graph.
 #include <set>
 
+#include "base/env/cap.h"
 #include "query/apoc/censuses.h"
 #include "query/apoc/procedures.h"
 #include "storage/index/secondary.h"
@@ -11,7 +12,7 @@ namespace {
 
 /// Adds the labels or the property names of one table.
 Status add_names_in_use(Routine& call, index::NameSet set, std::set<std::string>& out) {
-  constexpr std::size_t kIndexedNamesMax = 4096;
+  constexpr env::Cap kIndexedNamesMax{4096, 2, env::Beyond::kSpills};
   constexpr std::uint64_t kNameBytes = 80;
   const auto add = [&](const std::string& name) -> Status {
     if (out.insert(name).second) BRAID_TRY(call.memory.grow(kNameBytes + name.size()));
@@ -23,9 +24,9 @@ Status add_names_in_use(Routine& call, index::NameSet set, std::set<std::string>
   // The index needs no numbered rows, but it has hidden rows, and lacks those of the statement.
   if (call.graph.changes().of_table(position) == nullptr && !source.image.may_hide(set.table)) {
     BRAID_ASSIGN(const Names names,
-                 index::names_in_use(source.image, set, source.indexes, kIndexedNamesMax));
+                 index::names_in_use(source.image, set, source.indexes, kIndexedNamesMax()));
     for (const std::string& name : names) BRAID_TRY(add(name));
-    if (names.size() < kIndexedNamesMax) return Unit{};
+    if (names.size() < kIndexedNamesMax()) return Unit{};
   }
   BRAID_ASSIGN(const auto census, count_rows(call, set.table));
   for (const auto& [labels, group] : census->groups) {

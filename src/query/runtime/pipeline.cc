@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "query/runtime/parallel/segment.h"
 #include "query/runtime/spill/external_stages.h"
 #include "query/runtime/spill/limits.h"
@@ -42,6 +43,9 @@ Pipeline::Pipeline(Context& context, std::span<const Operator> relation, bool ru
       runs_once_(runs_once),
       older_threads_(context.thread_contexts.size()),
       memory_(context.budget) {
+  if (env::kHasTinyCaps && runs_once && spill::is_allowed(context) &&
+      spill::count_operators(relation) > 0)
+    context.spilling.is_on = true;
   make_steps();
 }
 

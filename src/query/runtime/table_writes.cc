@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cap.h"
 #include "base/value/number.h"
 #include "base/value/value_codec.h"
 #include "query/runtime/execution.h"
@@ -21,7 +22,7 @@ using By = algebra::IndexLookup::By;
 using algebra::TableWrite;
 
 /// A write that changes more rows than this counts as having read its whole table.
-constexpr std::size_t kPredicateRowsMax = 4'096;
+constexpr env::Cap kPredicateRowsMax{4'096, 2, env::Beyond::kConflicts};
 
 struct CandidateRow {
   std::string_view id;
@@ -363,7 +364,7 @@ Result<Counters> apply_writes(const std::shared_ptr<const algebra::TableWrites>&
       BRAID_TRY(run.record_reads());
     BRAID_ASSIGN(const bool is_search, run.find_rows());
     BRAID_TRY(context.graph.damage());
-    if (is_search && run.row_count() > kPredicateRowsMax) {
+    if (is_search && run.row_count() > kPredicateRowsMax()) {
       builder.read_table(write.table);
     } else if (is_search) {
       const auto condition = std::make_shared<WriteCondition>(

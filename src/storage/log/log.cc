@@ -16,7 +16,8 @@ Error over_limit(std::string_view resource, std::uint64_t limit, std::uint64_t a
   return Error(ErrorCode::resource_limit, "the group is over a limit of the log")
       .with("resource", std::string(resource))
       .with("limit", limit)
-      .with("actual", actual);
+      .with("actual", actual)
+      .with("remedy", "divide the work among several commits");
 }
 
 // To the day, which is what such clocks are wrong by.

@@ -3,6 +3,7 @@
 
 #include <bit>
 
+#include "base/env/cap.h"
 #include "base/util/hash.h"
 #include "base/value/large_value.h"
 #include "storage/schema/schemaless.h"
@@ -13,7 +14,7 @@ namespace braid::table {
 namespace {
 
 /// The sequencer notes each term while other commits wait.
-constexpr std::size_t kWrittenValuesMax = 32'768;
+constexpr env::Cap kWrittenValuesMax{32'768, 4, env::Beyond::kConflicts};
 
 Term mixed_term(Term left, std::uint64_t right) {
   const std::uint64_t both[] = {left, right};
@@ -79,13 +80,13 @@ WrittenTerms written_terms(const std::set<Term>& labels, const BuiltChanges& bui
                            const schema::Schema& schema) {
   if (!schema.is_schemaless()) return {};
   const ChangeSet& changes = built.changes;
-  if (changes.row_count() > kWrittenValuesMax || !built.moved.empty()) return {labels};
+  if (changes.row_count() > kWrittenValuesMax() || !built.moved.empty()) return {labels};
   std::vector<Term> values;
   for (const TableChanges& changed : changes.tables) {
     for (const RowChange& change : changed.rows) {
       if (!change.row.src.empty()) add_endpoint_terms(changed.table, change, values);
       const Value::Object& properties = schemaless_properties(change.row);
-      if (values.size() + properties.names.size() > kWrittenValuesMax) return {labels};
+      if (values.size() + properties.names.size() > kWrittenValuesMax()) return {labels};
       for (std::size_t i = 0; i < properties.names.size(); ++i)
         values.push_back(stored_term(changed.table, properties.names[i], properties.values[i]));
     }

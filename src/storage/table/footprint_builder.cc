@@ -5,6 +5,7 @@
 #include <numeric>
 #include <span>
 
+#include "base/env/cap.h"
 #include "storage/table/marks.h"
 #include "storage/table/row_naming.h"
 
@@ -12,8 +13,9 @@ namespace braid::table {
 namespace {
 
 /// A write records so many reads, and four more for each row that it writes.
-constexpr std::size_t kFreeReads = 4'096;
+constexpr env::Cap kFreeReads{4'096, 2, env::Beyond::kConflicts};
 constexpr std::size_t kReadsPerWrittenRow = 4;
+constexpr env::Cap kListedRowsMax{FootprintBuilder::kRowsMax, 16, env::Beyond::kConflicts};
 
 bool is_only_read(const RowUse& use) {
   return (use.flags & ~unsigned{RowUse::kReadAll | RowUse::kUsedAll}) == 0 &&
@@ -132,10 +134,10 @@ void FootprintBuilder::append(const FootprintBuilder& later) {
   for (const auto& [table, use] : later.any_) add_any_row(table, use);
   for (const auto& [shape, keys] : later.patterns_) add({shape, keys});
   // A long transaction must not fill its memory.
-  if (entries_.size() <= combined_ + (2 * kRowsMax)) return;
+  if (entries_.size() <= combined_ + (2 * kListedRowsMax())) return;
   combine_entries();
-  widen_rows(kRowsMax, is_only_read);
-  widen_rows(kRowsMax, [](const RowUse&) { return true; });
+  widen_rows(kListedRowsMax(), is_only_read);
+  widen_rows(kListedRowsMax(), [](const RowUse&) { return true; });
   combined_ = entries_.size();
 }
 
@@ -146,7 +148,7 @@ std::uint64_t FootprintBuilder::bytes() const {
 }
 
 void FootprintBuilder::add_changes(const ChangeSet& changes) {
-  const bool are_many = changes.row_count() > kRowsMax;
+  const bool are_many = changes.row_count() > kListedRowsMax();
   for (const TableChanges& table : changes.tables) {
     for (const RowChange& change : table.rows) {
       RowUse use{RowUse::kChangedAll};
@@ -203,7 +205,7 @@ void FootprintBuilder::finish_patterns(std::size_t written, CommitFootprint& out
     count += keys.size() / std::max<std::size_t>(shape.width(), 1);
     out.patterns.push_back({shape, std::move(keys)});
   }
-  while (count > std::min(kFreeReads + (kReadsPerWrittenRow * written), kRowsMax)) {
+  while (count > std::min(kFreeReads() + (kReadsPerWrittenRow * written), kListedRowsMax())) {
     PatternReads& largest = *std::ranges::max_element(
         out.patterns, {}, [](const PatternReads& each) { return each.keys.size(); });
     count -= largest.keys.size() / largest.shape.width();
@@ -247,7 +249,7 @@ CommitFootprint FootprintBuilder::finish(const ChangeSet& changes, Need need,
   combine_entries();
   const auto written = static_cast<std::size_t>(std::ranges::count_if(
       entries_, [this](const Entry& entry) { return !is_only_read(uses_[entry.use]); }));
-  widen_rows(kFreeReads + (kReadsPerWrittenRow * written), is_only_read);
+  widen_rows(kFreeReads() + (kReadsPerWrittenRow * written), is_only_read);
   if (need != Need::kAll && !patterns_.empty()) {
     const bool creates = std::ranges::any_of(changes.tables, [](const TableChanges& table) {
       return std::ranges::count(table.rows, ChangeKind::insert, &RowChange::kind) > 0;
@@ -257,16 +259,17 @@ CommitFootprint FootprintBuilder::finish(const ChangeSet& changes, Need need,
     });
   }
   finish_patterns(std::max(written, changes.row_count()), out);
-  if (digests != nullptr && entries_.size() <= kRowsMax && any_.empty()) add_digests(out, *digests);
+  if (digests != nullptr && entries_.size() <= kListedRowsMax() && any_.empty())
+    add_digests(out, *digests);
   for (RowUse& use : uses_) use = with_findings(std::move(use));
   const auto is_needed = [need](const RowUse& use) {
     return need == Need::kAll || concerns_reverts(use) ||
            (need == Need::kAssignments && use.has_cell_with(RowUse::kWritten));
   };
   std::erase_if(entries_, [&](const Entry& entry) { return !is_needed(uses_[entry.use]); });
-  if (entries_.size() > kRowsMax)
+  if (entries_.size() > kListedRowsMax())
     widen_rows(0, [](const RowUse& use) { return !concerns_reverts(use); });
-  widen_rows(kRowsMax, concerns_reverts);
+  widen_rows(kListedRowsMax(), concerns_reverts);
   std::map<std::pair<TableId, std::uint32_t>, std::vector<std::uint64_t>> groups;
   for (const Entry& entry : entries_) groups[{entry.table, entry.use}].push_back(entry.row);
   for (auto& [key, rows] : groups)

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "base/util/assert.h"
 #include "storage/state/keys.h"
 #include "storage/state/range.h"
@@ -90,8 +91,8 @@ Status Image::collect_delta_edges(TableId table, const LineageStep& step, Positi
   Status status = Unit{};
   std::optional<std::string> last;
   // Beyond this many replaced versions of one edge, a seek is faster than stepping over them.
-  constexpr int kPassedVersionsMax = 16;
-  int passed = 0;
+  constexpr env::Cap kPassedVersionsMax{16, 1, env::Beyond::kSpills};
+  std::uint64_t passed = 0;
   std::optional<std::string> resume;
   const auto visit = [&](std::string_view key, std::string_view value) {
     auto decoded = state::decode_adjacency_key(key);
@@ -101,7 +102,7 @@ Status Image::collect_delta_edges(TableId table, const LineageStep& step, Positi
       return false;
     }
     if (last == decoded->edge) {  // newest first
-      if (++passed <= kPassedVersionsMax) return true;
+      if (++passed <= kPassedVersionsMax()) return true;
       resume = state::range_end(key.substr(0, key.size() - state::kVersionSuffixBytes));
       return false;
     }

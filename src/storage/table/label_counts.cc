@@ -2,6 +2,7 @@
 #include "storage/table/label_counts.h"
 
 #include "base/columns/packed/coded_lists.h"
+#include "base/env/cap.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "storage/table/fragment.h"
@@ -10,7 +11,7 @@ namespace braid::table {
 namespace {
 
 // Opening a fragment decodes them all.
-constexpr std::size_t kCountedLabelsMax = 128;
+constexpr env::Cap kCountedLabelsMax{128, 2, env::Beyond::kSpills};
 constexpr std::size_t kCountedLabelBytesMax = 4096;
 
 /// Two of the bits 1 to 63, and bit 0. They are stored (docs/formats/records.md).
@@ -35,7 +36,7 @@ std::optional<LabelCounts> LabelCounts::decode(std::string_view bytes, std::uint
 }
 
 std::optional<std::string> LabelCounts::encode() const {
-  if (counts_.size() > kCountedLabelsMax || name_bytes_ > kCountedLabelBytesMax)
+  if (counts_.size() > kCountedLabelsMax() || name_bytes_ > kCountedLabelBytesMax)
     return std::nullopt;
   base::ByteWriter out;
   for (const auto& [label, count] : counts_) {
@@ -65,7 +66,7 @@ void LabelCounts::add(const columnar::arrow::Array& column) {
 void LabelCounts::add_run(std::string_view label, std::uint64_t first, std::uint64_t end) {
   auto found = counts_.find(label);
   if (found == counts_.end()) {
-    if (counts_.size() > kCountedLabelsMax || name_bytes_ > kCountedLabelBytesMax) return;
+    if (counts_.size() > kCountedLabelsMax() || name_bytes_ > kCountedLabelBytesMax) return;
     name_bytes_ += label.size();
     found = counts_.emplace(label, LabelCount{0, first}).first;
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/env/cap.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "storage/state/keys.h"
@@ -129,7 +130,8 @@ void MarkCollector::add(Mark mark) {
   group.marks.push_back(std::move(mark));
   group.bytes += bytes;
   bytes_ += bytes;
-  if (!is_full()) return;
+  constexpr env::Cap kListedBytesMax{kBytesMax, 200, env::Beyond::kConflicts};
+  if (bytes_ <= kListedBytesMax()) return;
   const auto size_of = [](const auto& entry) { return entry.second.bytes; };
   Group& largest = std::ranges::max_element(groups_, {}, size_of)->second;
   for (const Mark& each : std::exchange(largest.marks, {})) add_items(each, largest);

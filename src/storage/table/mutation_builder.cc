@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cap.h"
 #include "base/util/assert.h"
 #include "base/util/text_order.h"
 #include "base/value/value_codec.h"
@@ -27,7 +28,7 @@ namespace {
 using state::Direction;
 
 // Of so many removed nodes of a table, each one's edges are noted as read; of more, all edges.
-constexpr std::size_t kNodesNotedMax = 4'096;
+constexpr env::Cap kNodesNotedMax{4'096, 2, env::Beyond::kConflicts};
 
 // About so many rows are gone over in the time of one look-up of a node's edges. Fewer look-ups
 // than the least are made without asking how many rows there are: delta rows are not counted.
@@ -305,7 +306,7 @@ Status MutationBuilder::remove_all(TableId table_id, std::span<const std::string
     if (schema.from_type(type).id == table_id) directions.push_back(Direction::kOut);
     if (schema.to_type(type).id == table_id) directions.push_back(Direction::kIn);
     if (directions.empty()) continue;
-    BRAID_TRY(remove_edges(type, directions, gone, table.removed <= kNodesNotedMax));  // T18
+    BRAID_TRY(remove_edges(type, directions, gone, table.removed <= kNodesNotedMax()));  // T18
   }
   return Unit{};
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/value/json_reader.h"
@@ -52,8 +53,8 @@ std::vector<std::string> members_of_key(const std::string& key, std::size_t coun
 }  // namespace
 
 void NodeFinder::Asked::add(const std::string& key, std::span<const std::string> ids) {
-  constexpr std::size_t kListedMax = 4'096;
-  is_wide = is_wide || keys.size() + found.size() + ids.size() > kListedMax;
+  constexpr env::Cap kListedMax{4'096, 2, env::Beyond::kSpills};
+  is_wide = is_wide || keys.size() + found.size() + ids.size() > kListedMax();
   if (is_wide) return;
   keys.insert(key);
   for (const std::string& id : ids) found[id].insert(key);

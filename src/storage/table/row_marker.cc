@@ -7,6 +7,7 @@
 #include <ranges>
 #include <set>
 
+#include "base/env/cap.h"
 #include "base/util/hash.h"
 #include "base/value/value_codec.h"
 #include "storage/table/change_builder.h"
@@ -100,7 +101,9 @@ Status RowMarker::mark_survivors() {
 
 // Each stored node that is absorbed leads to its last survivor, and each of its keys to it.
 Result<std::vector<Mark>> RowMarker::successor_marks() const {
-  constexpr std::uint64_t kMarkBytes = 32;
+  // The rest of the commit's record is for its rows, its footprint and its other marks.
+  constexpr env::Cap kSuccessorBytesMax{std::uint64_t{5} << 19U, 1'000, env::Beyond::kRefuses};
+  constexpr std::uint64_t kMarkBytes = 20;
   std::vector<Mark> marks;
   std::map<NotedRow, const NotedRow*> last;
   std::uint64_t bytes = 0;
@@ -113,8 +116,7 @@ Result<std::vector<Mark>> RowMarker::successor_marks() const {
     const NotedRow* const successor = last[absorbed] =
         later == last.end() ? &survivor : later->second;
     const schema::NodeType* const type = image_->schema().node_type(absorbed.table);
-    if (type == nullptr || successor->table != absorbed.table || bytes > MarkCollector::kBytesMax)
-      continue;
+    if (type == nullptr || successor->table != absorbed.table) continue;
     BRAID_ASSIGN(const auto stored, image_->whole().row(absorbed.table, absorbed.id));
     if (!stored) continue;
     add(absorbed.table, row_mark_hash(salt(), absorbed.id), successor->id);
@@ -123,7 +125,13 @@ Result<std::vector<Mark>> RowMarker::successor_marks() const {
         add(absorbed.table, alias_hash(salt(), key, *values), absorbed.id);
     }
   }
-  return marks;
+  if (bytes <= kSuccessorBytesMax()) return marks;
+  return Error(ErrorCode::resource_limit,
+               "the commit absorbs too many nodes to record the successor of each")
+      .with("resource", "successor_bytes")
+      .with("limit", kSuccessorBytesMax())
+      .with("actual", bytes)
+      .with("remedy", "merge fewer nodes in each commit, as with CALL { ... } IN TRANSACTIONS");
 }
 
 Status RowMarker::finish(BuiltChanges& built) && {

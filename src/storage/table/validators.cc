@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cap.h"
 #include "base/util/assert.h"
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
@@ -146,7 +147,7 @@ class EndpointCheck {
     return Unit{};
   }
 
-  void find(TableId nodes, std::string RowImage::* end_of, std::size_t begin, std::size_t end,
+  void find(TableId nodes, std::string RowImage::*end_of, std::size_t begin, std::size_t end,
             Found& found) const {
     std::array<std::string_view, kBlockRows> ids;
     for (std::size_t at = begin; at < end; ++at) ids[at - begin] = table_.changes[at].row.*end_of;
@@ -161,7 +162,7 @@ class EndpointCheck {
 };
 
 // Of so many nodes, the edges of each are noted as read; of more, all edges.
-constexpr std::size_t kSourcesNotedMax = 4'096;
+constexpr env::Cap kSourcesNotedMax{4'096, 2, env::Beyond::kConflicts};
 
 bool admits(const schema::Cardinality& cardinality, std::uint64_t edges) {
   return edges >= cardinality.min && (!cardinality.max || edges <= *cardinality.max);
@@ -186,7 +187,7 @@ class CardinalityCheck {
     }
     if (nodes_ != nullptr) add_new_nodes();
     if (touched_.empty()) return Unit{};
-    const bool by_source = touched_.size() <= kSourcesNotedMax;
+    const bool by_source = touched_.size() <= kSourcesNotedMax();
     for (const schema::EdgeType* table : tables_) {
       if (!by_source) footprint.tables.push_back(table->id);
     }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/budget/budget.h"
+#include "base/env/cap.h"
 #include "storage/state/keys.h"
 #include "storage/state/range.h"
 #include "txn/commit/domain_reads.h"
@@ -16,7 +17,7 @@ constexpr char kEntryRemoved = 0;
 constexpr char kEntryPresent = 1;
 
 // After this many old versions of one key, a seek to the next key is cheaper than stepping on.
-constexpr int kSkippedVersionsMax = 16;
+constexpr env::Cap kSkippedVersionsMax{16, 1, env::Beyond::kSpills};
 
 /// The entry's value; nullopt for a tombstone.
 Result<std::optional<std::string_view>> entry_value(std::string_view stored) {
@@ -71,13 +72,13 @@ Status DomainView::scan(std::string_view scope, const Range& range, const Visito
   if (range.before)
     end = std::min(end, state::domain_version_prefix(domain_, scope, *range.before));
   std::string visited;  // version prefix of the last key whose visible version was found
-  int skipped = 0;
+  std::uint64_t skipped = 0;
   Status outcome = Unit{};  // of the visitor; what it saw counts as read even if it fails
   const auto step = [&](std::string_view key, std::string_view stored) -> Result<bool> {
     if (key >= end) return false;
     if (budget_ != nullptr) BRAID_TRY(budget_->step(4));
     if (!visited.empty() && key.starts_with(visited)) {
-      if (++skipped == kSkippedVersionsMax) from = past(visited);
+      if (++skipped == kSkippedVersionsMax()) from = past(visited);
       return !from;
     }
     BRAID_ASSIGN(const state::DomainEntryKey entry, state::decode_domain_entry_key(key));

@@ -6,11 +6,13 @@
 #include <utility>
 #include <vector>
 
+#include "base/env/cap.h"
+
 namespace braid::commit {
 namespace {
 
 // Of change sets, for all predicates together: others wait while they are decoded.
-constexpr std::size_t kBytesMax = std::size_t{256} << 10;
+constexpr env::Cap kBytesMax{std::size_t{256} << 10, 200, env::Beyond::kConflicts};
 
 /// What the records have made of rows of the table; nullopt: it cannot be told. `bytes_left`: how
 /// much more may be decoded.
@@ -43,7 +45,7 @@ std::optional<std::vector<table::RowImage>> rows_written(const std::vector<Posit
 std::string met_predicate(const RecentWrites& recent, const table::Footprint& footprint,
                           BranchIncarnation branch, Since range, const table::ChangeSource& changes,
                           const schema::Schema& schema) {
-  std::size_t bytes_left = kBytesMax;
+  std::size_t bytes_left = kBytesMax();
   for (const table::Predicate& predicate : footprint.predicates) {  // C20
     if (!recent.may_concern(predicate, branch, range.since)) continue;
     auto positions = recent.writes_to(predicate.table, branch, range.since);

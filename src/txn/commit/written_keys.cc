@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/commit/written_keys.h"
 
+#include "base/env/cap.h"
 #include "storage/state/keys.h"
 
 namespace braid::commit {
 namespace {
 
 // More versions of a node's edges are not looked at: it counts as touched.
-constexpr std::size_t kVersionsMax = 1'024;
+constexpr env::Cap kVersionsMax{1'024, 2, env::Beyond::kConflicts};
 
 Result<bool> has_edges_after(const state::StateView& view, std::string_view node, Position since) {
   std::size_t seen = 0;
   bool found = false;
   BRAID_TRY(view.scan(node, node, [&](std::string_view key, std::string_view) {
-    found = ++seen > kVersionsMax ||
+    found = ++seen > kVersionsMax() ||
             state::position_of_suffix(key.substr(key.size() - state::kVersionSuffixBytes)) > since;
     return !found;
   }));

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "base/util/hash.h"
 #include "base/value/convert.h"
 #include "base/value/fields.h"
@@ -27,7 +28,7 @@ using TracedValues = std::map<TracedKey, Value>;
 
 namespace {
 
-constexpr std::size_t kTracedStepsMax = 1024;
+constexpr env::Cap kTracedStepsMax{1024, 2, env::Beyond::kSpills};
 
 std::string traced_name(const TracedKey& key) {
   return key.first == TracedPart::kLabel ? kLabelField : key.second;
@@ -240,7 +241,7 @@ Result<std::shared_ptr<const RowTracer::Step>> RowTracer::step_at(Position posit
   }
   for (std::size_t i = 0; i < parents.size(); ++i) step->parents[i].revision = parents[i];
   // The newest commits stay, because every row's history starts among them.
-  if (steps_.size() == kTracedStepsMax) steps_.erase(steps_.begin());
+  if (steps_.size() == kTracedStepsMax()) steps_.erase(steps_.begin());
   return steps_[position] = step;
 }
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "storage/schema/evolution.h"
 #include "storage/state/keys.h"
 #include "storage/table/row_hash.h"
@@ -44,7 +45,7 @@ class MarkCarrier {
 
  private:
   /// Beyond this many, the merge's own row versions stand for them.
-  static constexpr std::size_t kPlainDeletionsMax = 16'384;
+  static constexpr env::Cap kPlainDeletionsMax{16'384, 2, env::Beyond::kConflicts};
 
   /// Adds to `indexed` the tables whose marks are only in the index.
   Status add_commit(const ReadCommit& read, const CommitLinks& links, std::set<TableId>& indexed) {
@@ -91,7 +92,7 @@ class MarkCarrier {
     mark.place = {};
     if (mark.kind == table::MarkKind::kRemoved) mark.kind = table::MarkKind::kDeleted;
     if (mark.kind == table::MarkKind::kDeleted && mark.row != 0 && mark.id.empty() &&
-        plain_deletions_.size() < kPlainDeletionsMax && lists_deletions_) {
+        plain_deletions_.size() < kPlainDeletionsMax() && lists_deletions_) {
       plain_deletions_.push_back(std::move(mark));
     } else {
       marks_.add(std::move(mark));
@@ -161,7 +162,7 @@ class MarkCarrier {
     }
     if (!mark.id.empty()) {
       marks_.add(std::move(mark));
-    } else if (plain_deletions_.size() < kPlainDeletionsMax) {
+    } else if (plain_deletions_.size() < kPlainDeletionsMax()) {
       plain_deletions_.push_back(std::move(mark));
     } else {
       lists_deletions_ = false;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/replay.h"
 #include "txn/history/ancestry_index.h"
@@ -309,9 +310,9 @@ Status WrittenRows::add_commits(const manifest::Root& root, std::uint64_t id_byt
 }
 
 Result<bool> WrittenRows::is_large_part(TableId table, std::uint64_t ids) const {
-  constexpr std::uint64_t kIdsMin = 16'384;
+  constexpr env::Cap kIdsMin{16'384, 2, env::Beyond::kSpills};
   constexpr std::uint64_t kScannedRowsPerId = 32;
-  if (ids < kIdsMin) return false;
+  if (ids < kIdsMin()) return false;
   BRAID_ASSIGN(const std::uint64_t rows, rows_in_fragments(to_->image, table));
   return rows <= ids * kScannedRowsPerId;
 }

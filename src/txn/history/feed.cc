@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/env/cap.h"
 #include "storage/table/conversion_point.h"
 #include "storage/table/large_values.h"
 #include "storage/table/schemaless_row.h"
@@ -19,7 +20,7 @@ namespace braid::history {
 namespace {
 
 // Records are read in slices of this many, so that a page does not read the log to its end.
-constexpr std::uint64_t kFeedSliceRecords = 256;
+constexpr env::Cap kFeedSliceRecords{256, 2, env::Beyond::kSpills};
 // A page ends after the commit that brings it to this many rows.
 constexpr std::size_t kFeedPageRows = 100'000;
 
@@ -47,7 +48,7 @@ Result<std::vector<manifest::CommitRef>> commits_after(const Store& store,
   std::vector<manifest::CommitRef> commits;
   while (branch.head && after < branch.head->position && commits.size() < limit) {
     const Position last =
-        std::min(Position{after.value + kFeedSliceRecords}, branch.head->position);
+        std::min(Position{after.value + kFeedSliceRecords()}, branch.head->position);
     BRAID_TRY(store.poll());
     BRAID_TRY(store.log.read(after.next(), last, [&](const log::Record& record) -> Status {
       BRAID_ASSIGN(const bool is_commit, commit::changes_rows(record));

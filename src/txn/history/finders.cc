@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/env/cap.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/row_marker.h"
 #include "txn/history/history.h"
@@ -24,9 +25,9 @@ bool finds_value(const table::RowUse& use, const BlamedValue& value) {
 }  // namespace
 
 Result<TracedCommit> Finders::write_at(Position position) {
-  constexpr std::size_t kWritesMax = 4'096;
+  constexpr env::Cap kWritesMax{4'096, 2, env::Beyond::kSpills};
   if (const auto known = writes_.find(position); known != writes_.end()) return known->second;
-  if (writes_.size() == kWritesMax) writes_.clear();
+  if (writes_.size() == kWritesMax()) writes_.clear();
   const Store& store = index_.store();
   BRAID_TRY(store.step_commit());
   BRAID_ASSIGN(log::Record record, log::read_one(store.log, position));
@@ -48,6 +49,8 @@ Result<std::vector<Finders::Found>> Finders::findings_of(TableId table, const st
   const std::uint64_t row =
       table::row_mark_hash(table::content_hash_salt(index_.store().graph), id);
   BRAID_ASSIGN(auto marks, reach_.marks(table::MarkKind::kFinding, table, row));
+  BRAID_ASSIGN(const auto of_any_row, reach_.marks(table::MarkKind::kFinding, table, 0));
+  marks.insert(marks.end(), of_any_row.begin(), of_any_row.end());
   std::ranges::sort(marks, {}, [](const table::Mark& mark) { return mark.origin.position; });
   std::vector<Found> findings;
   for (table::Mark& mark : marks) {
@@ -85,6 +88,10 @@ Status Finders::add_to(BlamedValue& value, const std::vector<Found>& findings) {
     }
     BRAID_ASSIGN(const bool follows, index_.contains(lineage, set_at));
     if (!follows) continue;
+    if (mark.row == 0) {  // the write has found too many rows to list them
+      value.is_complete = false;
+      continue;
+    }
     BRAID_ASSIGN(TracedCommit write, write_at(mark.origin.position));
     // An idle repetition of the reverted commit is reverted with it.
     if (finding.finder == own && write->id == CommitId{} && mark.origin.branch == set_at.branch)

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "base/util/hash.h"
 #include "storage/archive/archived_log.h"
 #include "storage/table/row_marker.h"
@@ -15,7 +16,7 @@ namespace braid::history {
 namespace {
 
 /// For a larger commit, reading the record again costs little beside the work for its rows.
-constexpr std::uint64_t kListedRowsMax = 64;
+constexpr env::Cap kListedRowsMax{64, 2, env::Beyond::kSpills};
 
 Status add_marks(const std::vector<table::Mark>& marks, CommitOutline& commit) {
   for (const table::Mark& mark : marks) {
@@ -44,7 +45,7 @@ Status list_rows(const manifest::Root& root, const log::Record& record,
   for (const manifest::TableCounts& each : commit.counts)
     count += each.inserted + each.updated + each.removed;
   const auto names_row = [](const table::Mark& mark) { return !mark.id.empty(); };
-  if (count > kListedRowsMax || commit.file_bytes > 0 ||
+  if (count > kListedRowsMax() || commit.file_bytes > 0 ||
       commit::is_reduced(record, state::SectionTag::changes) ||
       commit::is_reduced(record, state::SectionTag::marks) ||
       std::ranges::any_of(record.sections, &log::Section::replaced) ||

@@ -4,13 +4,14 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/env/cap.h"
 #include "base/util/coding.h"
 
 namespace braid::history {
 namespace {
 
 /// The number of records whose footprints are read at once.
-constexpr std::size_t kFootprintRecordsAtOnce = 32;
+constexpr env::Cap kFootprintRecordsAtOnce{32, 2, env::Beyond::kSpills};
 
 /// The newest write of `branch` that a merge in one of the spans has seen.
 Result<Position> caught_up(const AncestryIndex& index, const std::vector<CommitSpan>& spans,
@@ -90,7 +91,7 @@ Result<Position> Reach::last_write(const Step& step) const {
   for (CommitSpan span{step.branch, step.commit, step.limit};;) {
     BRAID_ASSIGN(const auto found,
                  index_->marks(table::MarkKind::kFootprint, {}, 0, span,
-                               span.up_to == step.limit ? 1 : kFootprintRecordsAtOnce));
+                               span.up_to == step.limit ? 1 : kFootprintRecordsAtOnce()));
     if (found.empty()) return step.commit;
     for (const table::Mark& mark : found) {
       if (is_inherited(mark)) return mark.place.position;
@@ -168,7 +169,7 @@ Status Reach::visit_footprints(const Reach* other, Position after,
     }
     while (span.after < span.up_to) {
       BRAID_ASSIGN(auto found, index_->marks(table::MarkKind::kFootprint, {}, 0, span,
-                                             kFootprintRecordsAtOnce));
+                                             kFootprintRecordsAtOnce()));
       span.up_to = found.empty() ? span.after : Position{found.back().place.position.value - 1};
       for (table::Mark& mark : found) {
         const BranchIncarnation origin = mark.origin.branch;

@@ -7,6 +7,8 @@
 #include <set>
 #include <utility>
 
+#include "base/env/cap.h"
+
 namespace braid::history {
 
 void widen(table::CommitFootprint& footprint, bool keeps_findings) {
@@ -29,7 +31,7 @@ void widen(table::CommitFootprint& footprint, bool keeps_findings) {
 }
 
 Result<std::vector<table::Mark>> within_record(std::vector<table::Mark> marks) {
-  constexpr std::uint64_t kBytesMax = std::uint64_t{3} << 19U;
+  constexpr env::Cap kBytesMax{std::uint64_t{3} << 19U, 400, env::Beyond::kConflicts};
   constexpr std::uint64_t kBytesBesideDetail = 16;
   std::uint64_t bytes = 0;
   for (const table::Mark& mark : marks) bytes += kBytesBesideDetail + mark.detail.size();
@@ -39,7 +41,7 @@ Result<std::vector<table::Mark>> within_record(std::vector<table::Mark> marks) {
     bytes += mark.detail.size();
   };
   for (const bool keeps_findings : {true, false}) {
-    for (std::size_t at = 0; at < marks.size() && bytes > kBytesMax; ++at) {
+    for (std::size_t at = 0; at < marks.size() && bytes > kBytesMax(); ++at) {
       BRAID_ASSIGN(auto footprint, table::decode_footprint(marks[at].detail));
       widen(footprint, keeps_findings);
       replace(marks[at], footprint);
@@ -47,7 +49,7 @@ Result<std::vector<table::Mark>> within_record(std::vector<table::Mark> marks) {
   }
   // The oldest writes then count as one.
   std::size_t first = 0;
-  for (; bytes > kBytesMax && first + 1 < marks.size(); ++first) {
+  for (; bytes > kBytesMax() && first + 1 < marks.size(); ++first) {
     BRAID_ASSIGN(auto oldest, table::decode_footprint(marks[first].detail));
     BRAID_ASSIGN(auto both, table::decode_footprint(marks[first + 1].detail));
     std::ranges::move(oldest.rows, std::back_inserter(both.rows));

@@ -6,6 +6,7 @@
 #include <deque>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "base/value/convert.h"
 #include "base/value/document.h"
 #include "base/value/value_codec.h"
@@ -21,7 +22,7 @@ namespace {
 constexpr std::size_t kPairBlockRowsMin = 8;
 constexpr std::size_t kPairBlockRowsMax = 512;
 /// Of the rows in records that are decoded for one test of the rules.
-constexpr std::uint64_t kTestedBytesMax = std::uint64_t{1} << 20U;
+constexpr env::Cap kTestedBytesMax{std::uint64_t{1} << 20U, 200, env::Beyond::kSpills};
 /// A lookup costs about as much as listing so many unflushed rows.
 constexpr std::uint64_t kListedRowsPerLookup = 8;
 /// A lookup with a test of the rules costs about as much as scanning so many rows.
@@ -302,7 +303,7 @@ Result<std::size_t> TableReader::hide_some(std::span<FoundRow> rows) {
   present.reserve(rows.size());
   tested.reserve(rows.size());
   std::size_t count = 0;
-  for (std::uint64_t bytes = 0; count < rows.size() && bytes < kTestedBytesMax; ++count) {
+  for (std::uint64_t bytes = 0; count < rows.size() && bytes < kTestedBytesMax(); ++count) {
     FoundRow& row = rows[count];
     if (!row) continue;
     BRAID_ASSIGN(RowColumns columns, RowColumns::of(image_, type_->id, *row));

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cap.h"
 #include "base/util/ascii.h"
 #include "base/util/text_order.h"
 #include "formats/input/tabular/mapping/cells.h"
@@ -27,10 +28,10 @@ class ImpliedLabelCheck {
       : rows_(rows), image_(image), exempt_(exempt), nodes_(image.schema().node_types().front()) {}
 
   Status add_block(std::size_t index) {
-    constexpr std::size_t kGroupBytesMax = std::size_t{8} << 20U;
+    constexpr env::Cap kGroupBytesMax{std::size_t{8} << 20U, 200, env::Beyond::kSpills};
     constexpr std::size_t kBytesPerId = 48;
     if (rows_.file_of_block(index) != file_ ||
-        ids_.size() + (kBytesPerId * entries_.size()) >= kGroupBytesMax)
+        ids_.size() + (kBytesPerId * entries_.size()) >= kGroupBytesMax())
       BRAID_TRY(check_group());
     file_ = rows_.file_of_block(index);
     BRAID_ASSIGN(const LoadRows::BlockRows block, rows_.block(index));
@@ -44,9 +45,9 @@ class ImpliedLabelCheck {
   }
 
   Status check_group() {
-    constexpr std::size_t kJoinedIdsMin = 4'096;
+    constexpr env::Cap kJoinedIdsMin{4'096, 2, env::Beyond::kSpills};
     std::vector<bool> is_cleared(entries_.size());
-    if (entries_.size() >= kJoinedIdsMin) BRAID_TRY(join(is_cleared));
+    if (entries_.size() >= kJoinedIdsMin()) BRAID_TRY(join(is_cleared));
     for (std::size_t i = 0; i < entries_.size(); ++i) {
       if (!is_cleared[i]) BRAID_TRY(look_up(id_at(i), entries_[i].ordinal));
     }

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cap.h"
 #include "base/util/ascii.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
@@ -53,7 +54,7 @@ class NodeCreator {
           BRAID_ASSIGN(const bool is_bad,
                        target_.bad_rows.foreign_keys().is_of_bad_row(rows, edge.ordinal));
           if (is_bad) return Unit{};
-          if (source->first != file_ || created_.size_bytes() >= kCreatedBytesMax)
+          if (source->first != file_ || created_.size_bytes() >= kCreatedBytesMax())
             BRAID_TRY(flush());
           file_ = source->first;
           Status added = add_endpoint(edge, true, unknown.source, source->second);
@@ -64,7 +65,7 @@ class NodeCreator {
   }
 
  private:
-  static constexpr std::size_t kCreatedBytesMax = std::size_t{1} << 20U;
+  static constexpr env::Cap kCreatedBytesMax{std::size_t{1} << 20U, 200, env::Beyond::kSpills};
 
   Status flush() {
     target_.rows.resume_file(file_);

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "base/env/random.h"
 #include "storage/table/row_filter.h"
 #include "txn/load/load_piece_builder.h"
@@ -18,7 +19,7 @@ namespace braid::write {
 namespace {
 
 // Unique entries stay in memory after the load has returned, until they are applied.
-constexpr std::uint64_t kUniqueBytesMax = std::uint64_t{16} << 20U;
+constexpr env::Cap kUniqueBytesMax{std::uint64_t{16} << 20U, 200, env::Beyond::kSpills};
 
 struct Piece {
   const TablePlan* table = nullptr;
@@ -53,9 +54,10 @@ class Stager {
         options_(plan.options),
         facts_(sort_limits(plan_, options_.sorted_bytes / 4), fragments::spill_to(store, new_id())),
         checks_(plan, facts_, env.random.u64()),
-        uniques_(plan, std::make_shared<env::RecordSorter>(
-                           sort_limits(plan_, std::min(options_.sorted_bytes / 4, kUniqueBytesMax)),
-                           fragments::spill_to(store, new_id()))),
+        uniques_(plan,
+                 std::make_shared<env::RecordSorter>(
+                     sort_limits(plan_, std::min(options_.sorted_bytes / 4, kUniqueBytesMax())),
+                     fragments::spill_to(store, new_id()))),
         context_{plan, checks_, uniques_, store, operation} {
     out_.built.terms.labels.emplace();
     for (const auto& [id, planned] : plan.tables) {

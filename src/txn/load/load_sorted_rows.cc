@@ -4,11 +4,13 @@
 #include <utility>
 #include <vector>
 
+#include "base/env/cap.h"
+
 namespace braid::write {
 namespace {
 
 // Of a larger spilled row, only the id is sorted. The row is then read from its block.
-constexpr std::size_t kSortedRowBytesMax = std::size_t{128} << 10U;
+constexpr env::Cap kSortedRowBytesMax{std::size_t{128} << 10U, 200, env::Beyond::kSpills};
 // It precedes the number of a block. No packed row begins with this byte.
 constexpr std::uint8_t kResidentMarker = 0xFF;
 
@@ -91,7 +93,7 @@ SortPayloads::SortPayloads(const LoadRows& rows, std::size_t index, const table:
 std::string_view SortPayloads::of(std::size_t row) {
   if (spilled_ == nullptr) return payload_;
   const std::string_view bytes = spilled_->row_bytes(row, payload_);
-  return bytes.size() > kSortedRowBytesMax ? std::string_view() : bytes;
+  return bytes.size() > kSortedRowBytesMax() ? std::string_view() : bytes;
 }
 
 Status add_sorted_rows(const LoadPlan& plan, const env::RecordSorter& sorted,

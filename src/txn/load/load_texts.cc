@@ -4,18 +4,19 @@
 #include <iterator>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "base/env/random.h"
 #include "base/util/coding.h"
 
 namespace braid::write {
 
 Status RowTexts::add(std::size_t first_row, std::string texts) {
-  constexpr std::uint64_t kMemoryBytesMax = std::uint64_t{1} << 20U;
+  constexpr env::Cap kMemoryBytesMax{std::uint64_t{1} << 20U, 200, env::Beyond::kSpills};
   if (texts.empty()) return Unit{};
   Block& block = blocks_[first_row];
   block.size_bytes = texts.size();
   size_bytes_ += texts.size();
-  if (size_bytes_ <= kMemoryBytesMax) {
+  if (size_bytes_ <= kMemoryBytesMax()) {
     block.texts = std::move(texts);
     return Unit{};
   }

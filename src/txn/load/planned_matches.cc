@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/env/cap.h"
 #include "base/util/ascii.h"
 #include "base/util/quoting.h"
 #include "formats/input/tabular/mapping/hints.h"
@@ -101,7 +102,7 @@ class RowMatcher {
 
  private:
   /// For more rows, one scan is faster than reading the edges of each source.
-  static constexpr std::uint64_t kLookupsMax = 16'384;
+  static constexpr env::Cap kLookupsMax{16'384, 2, env::Beyond::kSpills};
   /// The uses of the map. A queue has the ids of the stored rows with one text.
   enum Space : std::uint8_t {
     kQueueSize,
@@ -226,7 +227,7 @@ class RowMatcher {
     ++row_count_;
     if (!row.is_edge) {
       scanned_.insert(row.type);
-    } else if (row_count_ > kLookupsMax || type.match.front() != schema::kPlanEndpoints[0]) {
+    } else if (row_count_ > kLookupsMax() || type.match.front() != schema::kPlanEndpoints[0]) {
       for (const schema::EdgeType& table : tables_of(row)) scanned_.insert(&table);
     }
     return Unit{};

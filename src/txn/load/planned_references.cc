@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/env/cap.h"
 #include "base/util/hash.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "storage/schema/schemaless.h"
@@ -54,7 +55,7 @@ class ReferenceEdges {
     if (std::ranges::any_of(references_, &PlannedReference::has_loaded_edges))
       BRAID_TRY(rows_.for_each(true, std::bind_front(&ReferenceEdges::check_loaded_edge, this)));
     if (has_generated_ids_) BRAID_TRY(rows_.rewrite(SIZE_MAX, state_node_ids));
-    if (updated_rows_ > kLookupsMax && !image_.is_restricted()) BRAID_TRY(sum_stored_edges());
+    if (updated_rows_ > kLookupsMax() && !image_.is_restricted()) BRAID_TRY(sum_stored_edges());
     BRAID_TRY(for_each_node(&ReferenceEdges::settle_loaded));
     std::map<const schema::NodeType*, std::vector<std::string>> scanned;
     for (const PlannedReference& each : references_) {
@@ -79,7 +80,7 @@ class ReferenceEdges {
  private:
   static constexpr std::size_t kBlockBytes = std::size_t{1} << 20U;
   /// For more updated nodes, one scan is faster than reading the edges of each.
-  static constexpr std::uint64_t kLookupsMax = 16'384;
+  static constexpr env::Cap kLookupsMax{16'384, 2, env::Beyond::kSpills};
   /// What the map says of a node, in the space NodeKind::number. Space 0 has the loaded edges.
   enum State : std::uint8_t { kUnknown, kAbsent, kStored, kLoaded, kAdded };
   using Ids = std::set<std::string>;

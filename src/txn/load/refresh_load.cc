@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/env/cap.h"
 #include "base/util/warnings.h"
 #include "storage/index/secondary.h"
 #include "storage/schema/schemaless.h"
@@ -108,15 +109,15 @@ Status RefreshLoad::report_kept_rows(PlannedRows& load, std::uint64_t count) con
 Result<std::optional<std::vector<std::string>>> RefreshLoad::labels_to_scan(
     const table::Image& image, const schema::RecordType& type, std::uint64_t lookups,
     const std::function<bool(const RowKind&)>& is_wanted) const {
-  constexpr std::uint64_t kCheapLookups = 4096;
-  constexpr std::size_t kNamesMax = 4096;
+  constexpr env::Cap kCheapLookups{4096, 2, env::Beyond::kSpills};
+  constexpr env::Cap kNamesMax{4096, 2, env::Beyond::kSpills};
   if (!type.is_schemaless || is_wanted({type.id})) return std::nullopt;
   std::uint64_t rows = 0;
   BRAID_ASSIGN(const auto fragments, image.fragments(type.id));
   for (const table::PinnedFragment& pinned : fragments) rows += pinned.pin->summary.rows;
-  if (lookups > kCheapLookups + (rows / 2)) return std::nullopt;
-  BRAID_ASSIGN(auto names, index::names_in_use(image, {type.id}, indexes_, kNamesMax));
-  if (names.size() == kNamesMax) return std::nullopt;
+  if (lookups > kCheapLookups() + (rows / 2)) return std::nullopt;
+  BRAID_ASSIGN(auto names, index::names_in_use(image, {type.id}, indexes_, kNamesMax()));
+  if (names.size() == kNamesMax()) return std::nullopt;
   names.emplace_back();
   std::erase_if(names, [&](const auto& name) { return !is_wanted({type.id, hash_of(name)}); });
   return std::optional(std::move(names));

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "storage/archive/archived_log.h"
 #include "storage/archive/packing.h"
 #include "storage/state/keys.h"
@@ -25,7 +26,7 @@ namespace braid::maintenance {
 
 namespace {
 
-constexpr std::size_t kEraseKeysMax = 4'096;
+constexpr env::Cap kEraseKeysMax{4'096, 2, env::Beyond::kSpills};
 
 /// A step that needs disk space must not keep the other steps from freeing some.
 Status unless_full(Status status, CleanupReport& report) {
@@ -200,12 +201,13 @@ Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) 
 }
 
 Status Maintenance::raise(std::vector<table::Floor> floors) {
-  constexpr std::size_t kFloorsPerRecord = 8'192;  // a record must fit into a commit group
+  constexpr env::Cap kFloorsPerRecord{
+      8'192, 2, env::Beyond::kSpills};  // a record must fit into a commit group
   for (std::size_t next = 0; next < floors.size();) {
     commit::LayersRequest request;
     request.includes_ancestors = true;
     const auto layers = parts_.roots.get()->layers;
-    for (; next < floors.size() && request.based_on.size() < kFloorsPerRecord; ++next) {
+    for (; next < floors.size() && request.based_on.size() < kFloorsPerRecord(); ++next) {
       const table::Floor& floor = request.change.floors.emplace_back(floors[next]);
       request.based_on.push_back(
           commit::LayersRequest::basis_of(*layers, floor.table, floor.branch));
@@ -458,7 +460,7 @@ Result<std::uint64_t> Maintenance::erase_if(const std::string& prefix, const IsD
     std::vector<std::string> keys;
     BRAID_TRY(
         parts_.state.scan_uncached(from, prefix, [&](std::string_view key, std::string_view value) {
-          if (keys.size() == kEraseKeysMax) {
+          if (keys.size() == kEraseKeysMax()) {
             from = key;
             more = true;
             return false;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/env/cache.h"
+#include "base/env/cap.h"
 #include "storage/manifest/hidden_branch.h"
 #include "txn/history/blame.h"
 #include "txn/history/diff_candidates.h"
@@ -18,9 +19,9 @@ namespace {
 constexpr std::uint64_t kTracedRowsMax = 100'000;
 constexpr std::size_t kTracedValuesMax = 500'000;
 constexpr std::size_t kOriginBytesMax = std::size_t{6} << 20U;
-constexpr std::size_t kOriginBatchBytes = std::size_t{1} << 20U;
+constexpr env::Cap kOriginBatchBytes{std::size_t{1} << 20U, 200, env::Beyond::kSpills};
 /// Records that are searched for commits at a time.
-constexpr std::uint64_t kOriginBatchRecords = 8'192;
+constexpr env::Cap kOriginBatchRecords{8'192, 2, env::Beyond::kSpills};
 /// Commits other than merges that one cleanup traces, since writers can be faster than tracing.
 constexpr std::uint64_t kTracedCommitsMax = 1'000'000;
 /// The same while merges wait.
@@ -75,7 +76,7 @@ class OriginKeeper {
     for (std::size_t i = 0; i < commits.size() && !yields; ++i) {
       const Status added = add(commits[i]);
       if (!added && !keeps_cleanup_going(added.error())) return added.error();
-      if (pending_bytes_ >= kOriginBatchBytes) BRAID_TRY(commit());
+      if (pending_bytes_ >= kOriginBatchBytes()) BRAID_TRY(commit());
       yields = should_yield && should_yield();
     }
     BRAID_TRY(commit());
@@ -207,7 +208,7 @@ Result<bool> keep_origins(const write::Gateway& gateway, const CleanupOptions& o
     if (records == 0 || records > records_max) break;
     records_max = records / 4 * 3;
     while (cache.traced_up_to() < end) {
-      const Position last{std::min(end.value, cache.traced_up_to().value + kOriginBatchRecords)};
+      const Position last{std::min(end.value, cache.traced_up_to().value + kOriginBatchRecords())};
       const Result<bool> kept = OriginKeeper(gateway, options.actor, commits_left)
                                     .keep(cache.traced_up_to().next(), last, should_yield);
       if (!kept) return keeps_cleanup_going(kept.error()) ? Result<bool>(true) : kept;

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cap.h"
 #include "storage/schema/load_declaration.h"
 #include "storage/schema/named_rules.h"
 #include "storage/table/plan_binder.h"
@@ -175,7 +176,7 @@ bool lacks_bindings(const schema::Schema& side, const Draft& draft) {
 
 Status enter_unbound_rows(Draft& draft, const MergedTable& nodes, Side side, bool is_unbound,
                           history::IdMerge ids) {
-  constexpr std::size_t kBatchRows = 16'384;
+  constexpr env::Cap kBatchRows{16'384, 2, env::Beyond::kSpills};
   const schema::Bindings* const plan = draft.plan();
   const schema::RecordType& type = *nodes.type().record;
   if (plan == nullptr || (!type.is_schemaless && plan->find(type.name) == nullptr)) return Unit{};
@@ -188,7 +189,7 @@ Status enter_unbound_rows(Draft& draft, const MergedTable& nodes, Side side, boo
                  is_unbound ? Result<MaybeRow>(MaybeRow()) : nodes.row(opposite(side), id, {}));
     if (!batch) batch.emplace(draft, *plan);
     batch->binder().add_node(type, other ? &*other : nullptr, *result);
-    if (++count % kBatchRows != 0) return Unit{};
+    if (++count % kBatchRows() != 0) return Unit{};
     BRAID_TRY(batch->enter_suspects());
     batch.reset();
     return Unit{};

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "base/env/random.h"
 #include "storage/table/edge_tables.h"
 #include "txn/commit/committed_rows.h"
@@ -19,7 +20,7 @@ namespace {
 /// An allowance for cursors and their pages.
 constexpr std::uint64_t kCursorBytes = std::uint64_t{1} << 20;
 /// The pins must fit into the commit's record.
-constexpr std::size_t kAdoptedPinBytesMax = std::size_t{256} << 10;
+constexpr env::Cap kAdoptedPinBytesMax{std::size_t{256} << 10, 200, env::Beyond::kSpills};
 
 // The tags of the sources of a table's ids. Each file of theirs has its own.
 constexpr std::size_t kOurIdsTag = 0;
@@ -27,8 +28,8 @@ constexpr std::size_t kTheirIdsTag = 1;
 constexpr std::size_t kFirstFileTag = 2;
 
 std::uint64_t holder_bytes_max(const history::Store& store) {
-  constexpr std::uint64_t kBytesMax = std::uint64_t{48} << 20U;
-  return std::min(kBytesMax, write::working_bytes(store) / 8);
+  constexpr env::Cap kBytesMax{std::uint64_t{48} << 20U, 200, env::Beyond::kSpills};
+  return std::min(kBytesMax(), write::working_bytes(store) / 8);
 }
 
 /// The result lists every conflict, which takes several times this memory after the commit.
@@ -236,7 +237,7 @@ Status BulkMerge::choose_adopted_files() {
   std::size_t pin_bytes = 0;
   for (SourceFile* const file : adopted) {
     pin_bytes += table::encode_pins({*file->pin}).size();
-    file->is_adopted = pin_bytes <= kAdoptedPinBytesMax;
+    file->is_adopted = pin_bytes <= kAdoptedPinBytesMax();
   }
   return Unit{};
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "storage/table/edge_tables.h"
 #include "storage/table/effects.h"
 
@@ -68,7 +69,7 @@ Status ChangeCheck::check_uniques(const schema::RecordType& type, const table::R
 
 Status ChangeCheck::check_edge(const schema::EdgeType& type, const table::RowImage* before,
                                const table::RowImage* after) {
-  const auto is_kept = [&](std::string table::RowImage::* end) {
+  const auto is_kept = [&](std::string table::RowImage::*end) {
     return before != nullptr && after != nullptr && before->*end == after->*end &&
            !merged_.alignment(type.id).rechecks_endpoints;
   };
@@ -101,7 +102,7 @@ Status ChangeCheck::check_edges_at(TableId nodes, const std::string& id, bool is
 }
 
 Status ChangeCheck::check_source(const schema::EdgeType& type, const std::string& node) {
-  constexpr std::size_t kHubsMax = 65'536;
+  constexpr env::Cap kHubsMax{65'536, 2, env::Beyond::kSpills};
   const auto tables = table::tables_with_same_source(merged_.schema(), type);
   const TableId first = tables.front()->id;
   if (hubs_.contains({first, node})) return Unit{};
@@ -112,7 +113,7 @@ Status ChangeCheck::check_source(const schema::EdgeType& type, const std::string
                  merged_.edges(counted->id, node, state::Direction::kOut, &examined));
     count += edges.size();
   }
-  if (hubs_.size() == kHubsMax) {
+  if (hubs_.size() == kHubsMax()) {
     hubs_.clear();
     hub_edges_min_ *= 2;
   }

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <set>
 
+#include "base/env/cap.h"
 #include "storage/table/row_hash.h"
 
 namespace braid::merge {
@@ -72,7 +73,7 @@ class ChangedReads::Walk {
   /// For each part, the key of its row so far, or 0.
   using Keys = std::vector<std::uint64_t>;
   /// After so many edges, the rest of a pattern is taken to fit.
-  static constexpr std::size_t kEdgesMax = 2'048;
+  static constexpr env::Cap kEdgesMax{2'048, 2, env::Beyond::kConflicts};
 
   RowId end_of(TableId table, const table::RowImage& edge, state::Direction end) const {
     return {end_table(reads_.schema_, {reads_.schema_.edge_type(table), true}, end),
@@ -133,7 +134,7 @@ class ChangedReads::Walk {
         BRAID_ASSIGN(const auto ids, version_.edges(type.id, node.second, end));
         for (const std::string& id : ids) {
           BRAID_TRY(reads_.store_.step_row());
-          if (++edges_ > kEdgesMax) {
+          if (++edges_ > kEdgesMax()) {
             accept(keys);
             return Unit{};
           }

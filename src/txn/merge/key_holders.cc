@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/env/cap.h"
 #include "storage/index/secondary.h"
 
 namespace braid::merge {
@@ -41,13 +42,13 @@ Result<index::Lookup> lookup_of_key(const history::Store& store, const table::Im
 
 Result<const KeyHolders::Unindexed*> KeyHolders::scanned(schema::TypeRef type,
                                                          const table::DeclaredKey& key) {
-  constexpr std::uint64_t kLookupsBeforeScan = 16;
+  constexpr env::Cap kLookupsBeforeScan{16, 2, env::Beyond::kSpills};
   constexpr std::uint64_t kEntryBytes = 96;
   if (type->is_schemaless || has_index_on(*type.record, key.properties))
     return static_cast<const Unindexed*>(nullptr);
   Unindexed& known = unindexed_[{type->id, key.properties}];
-  if (++known.lookups < kLookupsBeforeScan) return static_cast<const Unindexed*>(nullptr);
-  if (known.lookups > kLookupsBeforeScan) return &known;
+  if (++known.lookups < kLookupsBeforeScan()) return static_cast<const Unindexed*>(nullptr);
+  if (known.lookups > kLookupsBeforeScan()) return &known;
   BRAID_TRY(image_.scan(type->id, [&](const table::StoredRow& stored) -> Status {
     const auto values = table::key_values(*type.record, key, stored.row);
     if (!values) return store_.step_row();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <span>
 
+#include "base/env/cap.h"
 #include "base/util/references.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/schema/load_declaration.h"
@@ -53,8 +54,8 @@ Result<std::vector<std::string>> stored_edge_ids(const table::Image& image, Tabl
 }  // namespace
 
 std::uint64_t written_id_bytes_max(const history::Store& store) {
-  constexpr std::uint64_t kBytesMax = std::uint64_t{32} << 20U;
-  return std::min(kBytesMax, write::working_bytes(store) / 8);
+  constexpr env::Cap kBytesMax{std::uint64_t{32} << 20U, 200, env::Beyond::kSpills};
+  return std::min(kBytesMax(), write::working_bytes(store) / 8);
 }
 
 Result<MaybeRow> CommitInput::row(TableId table, const std::string& id) const {

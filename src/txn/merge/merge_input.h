@@ -81,6 +81,8 @@ struct RowFacts {
   bool repeats_a_commit = false;
   /// On each side the row has taken the place of another, which may be the same one.
   bool has_absorbed_twice = false;
+  /// `is_recreated` rests on a mark for any row, so the row may have been only updated.
+  bool may_be_updated = false;
   /// For each side, the table::confirmed_item() of each property that it set with a later time.
   Sides<std::string> confirmed = {};
   /// For each side, whether it is unknown what it set.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <tuple>
@@ -13,6 +14,7 @@
 #include <unicode/brkiter.h>
 #include <unicode/utext.h>
 
+#include "base/env/cap.h"
 #include "base/util/assert.h"
 
 namespace braid::merge {
@@ -79,11 +81,54 @@ std::string text_of(std::span<const Sentence> sentences) {
   return out;
 }
 
+/// For each number of added and of removed sentences, how many sentences at the end of the base
+/// these edits account for (Myers, "An O(ND) Difference Algorithm and Its Variations").
+class EditReach {
+ public:
+  /// Nullopt if the texts differ too much.
+  static std::optional<EditReach> of(std::span<const Sentence> base,
+                                     std::span<const Sentence> side) {
+    constexpr env::Cap kStepsMax{std::uint64_t{1} << 23U, 40, env::Beyond::kConflicts};
+    EditReach out;
+    std::uint64_t steps = 0;
+    for (std::size_t edits = 0; steps <= kStepsMax() + base.size(); ++edits) {
+      if (edits <= side.size()) out.reach_.emplace_back();
+      for (std::size_t added = edits - std::min(edits, base.size()); added < out.reach_.size();
+           ++added, ++steps) {
+        const std::size_t removed = edits - added;
+        std::size_t i = removed > 0 ? out.at(added, removed - 1) + 1 : 0;
+        if (added > 0) i = std::max(i, out.at(added - 1, removed));
+        std::size_t j = i + added - removed;
+        for (; i < base.size() && j < side.size() &&
+               base[base.size() - 1 - i].text == side[side.size() - 1 - j].text;
+             ++i, ++j)
+          ++steps;
+        out.reach_[added].push_back(static_cast<std::uint32_t>(i));
+        if (i != base.size() || j != side.size()) continue;
+        out.additions = added;
+        out.removals = removed;
+        return out;
+      }
+    }
+    return std::nullopt;
+  }
+
+  std::size_t at(std::size_t added, std::size_t removed) const { return reach_[added][removed]; }
+
+  /// The fewest that turn the base into the side.
+  std::size_t additions = 0;
+  std::size_t removals = 0;
+
+ private:
+  std::vector<std::vector<std::uint32_t>> reach_;
+};
+
+using KeptSentences = std::vector<const Sentence*>;
+
 /// For each sentence of the base, the same one in the side, or null. They form a longest common
-/// subsequence. If that is too costly to find, the middle of the text counts as one edit.
-std::vector<const Sentence*> kept_sentences(const Sentences& base, const Sentences& side) {
-  constexpr std::size_t kComparisonsMax = std::size_t{1} << 22U;
-  std::vector<const Sentence*> kept(base.size());
+/// subsequence. Nullopt if that is too costly to find.
+std::optional<KeptSentences> kept_sentences(const Sentences& base, const Sentences& side) {
+  KeptSentences kept(base.size());
   std::size_t first = 0;
   std::size_t rows = base.size();
   std::size_t columns = side.size();
@@ -93,25 +138,20 @@ std::vector<const Sentence*> kept_sentences(const Sentences& base, const Sentenc
   for (; rows > 0 && columns > 0 && base[first + rows - 1].text == side[first + columns - 1].text;
        --rows, --columns)
     kept[first + rows - 1] = &side[first + columns - 1];
-  if (rows * columns > kComparisonsMax) return kept;
-  std::vector<std::uint16_t> lengths((rows + 1) * (columns + 1));
-  const auto length = [&](std::size_t i, std::size_t j) -> std::uint16_t& {
-    return lengths[(i * (columns + 1)) + j];
-  };
-  const auto is_same = [&](std::size_t i, std::size_t j) {
-    return base[first + i].text == side[first + j].text;
-  };
-  for (std::size_t i = rows; i-- > 0;) {
-    for (std::size_t j = columns; j-- > 0;) {
-      length(i, j) = is_same(i, j) ? static_cast<std::uint16_t>(length(i + 1, j + 1) + 1)
-                                   : std::max(length(i + 1, j), length(i, j + 1));
-    }
-  }
+  if (rows == 0 || columns == 0) return kept;
+  auto left =
+      EditReach::of(std::span(base).subspan(first, rows), std::span(side).subspan(first, columns));
+  if (!left) return std::nullopt;
   for (std::size_t i = 0, j = 0; i < rows && j < columns;) {
-    if (is_same(i, j)) {
+    if (base[first + i].text == side[first + j].text) {
       kept[first + i++] = &side[first + j++];
+    } else if (left->removals > 0 &&
+               left->at(left->additions, left->removals - 1) + 1 >= rows - i) {
+      --left->removals;
+      ++i;
     } else {
-      ++(length(i + 1, j) >= length(i, j + 1) ? i : j);
+      --left->additions;
+      ++j;
     }
   }
   return kept;
@@ -141,11 +181,16 @@ class SentenceMerger {
         settle_(settle) {
     for (const Side side : {kBase, kOurs, kTheirs}) {
       for (const Sentence& each : texts_[side].sentences) present_[side].insert(each.text);
-      if (side != kBase) kept_[side] = kept_sentences(base_, texts_[side].sentences);
     }
   }
 
-  std::string run() && {
+  /// Nullopt if a side differs too much from the base to find its edits.
+  std::optional<std::string> run() && {
+    for (const Side side : {kOurs, kTheirs}) {
+      auto kept = kept_sentences(base_, texts_[side].sentences);
+      if (!kept) return std::nullopt;
+      kept_[side] = std::move(*kept);
+    }
     std::vector<Region> regions = find_regions();
     drop_repeated_additions(regions);
     std::size_t done = 0;
@@ -161,7 +206,7 @@ class SentenceMerger {
       for (const Edit& edit : region.edits) add_edit(edit);
     }
     for (; done < base_.size(); ++done) keep(done);
-    const auto blanks = [this](std::string_view SplitText::* part) {
+    const auto blanks = [this](std::string_view SplitText::*part) {
       return texts_[texts_[kOurs].*part == texts_[kBase].*part ? kTheirs : kOurs].*part;
     };
     return std::string(blanks(&SplitText::lead))
@@ -279,7 +324,7 @@ class SentenceMerger {
   const Sentences& base_;
   const SettleSentences& settle_;
   Sides<std::set<std::string_view>> present_;
-  Sides<std::vector<const Sentence*>> kept_;
+  Sides<KeptSentences> kept_;
   std::vector<std::unique_ptr<std::string>> settled_;
   Sentences out_;
 };
@@ -287,12 +332,22 @@ class SentenceMerger {
 }  // namespace
 
 std::string merge_sentences(const Sides<std::string_view>& texts, const SettleSentences& settle) {
-  return SentenceMerger(texts, settle).run();
+  if (auto merged = SentenceMerger(texts, settle).run()) return std::move(*merged);
+  if (texts[kTheirs] == texts[kBase] || texts[kTheirs] == texts[kOurs])
+    return std::string(texts[kOurs]);
+  if (texts[kOurs] == texts[kBase]) return std::string(texts[kTheirs]);
+  return settle(
+      {std::string(texts[kBase]), std::string(texts[kOurs]), std::string(texts[kTheirs])});
 }
 
 bool keeps_sentences(std::string_view earlier, std::string_view later) {
-  const SplitText side = split(later);
-  return std::ranges::count(kept_sentences(split(earlier).sentences, side.sentences), nullptr) == 0;
+  const Sentences wanted = split(earlier).sentences;
+  const Sentences present = split(later).sentences;
+  std::size_t found = 0;
+  for (const Sentence& each : present) {
+    if (found < wanted.size() && wanted[found].text == each.text) ++found;
+  }
+  return found == wanted.size();
 }
 
 }  // namespace braid::merge

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "base/env/cap.h"
 #include "base/util/assert.h"
 #include "storage/table/large_values.h"
 
@@ -10,10 +11,10 @@ namespace braid::merge {
 
 Status OrderedLookup::seek(const std::string& id) {
   // Starting the join lists all unflushed rows, which a few lookups do not repay.
-  constexpr std::size_t kPointLookupsMax = 64;
+  constexpr env::Cap kPointLookupsMax{64, 2, env::Beyond::kSpills};
   if (stored_type_ == nullptr) return Unit{};
   id_ = id;
-  if (++lookups_ <= kPointLookupsMax) {
+  if (++lookups_ <= kPointLookupsMax()) {
     BRAID_ASSIGN(found_, image_.find(type_.id, id));
     return Unit{};
   }

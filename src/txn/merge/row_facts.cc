@@ -66,6 +66,12 @@ class FactFinder {
     if (wants_deletions_) {
       BRAID_ASSIGN(facts.is_recreated, have_both_recreated(id));
     }
+    for (const Side side : {kOurs, kTheirs}) {
+      if (!facts.is_recreated || facts.may_be_updated) break;
+      const TableId table = table_.slot().types[side]->id;
+      BRAID_ASSIGN(const auto any, sides_.marks_of(side).find(MarkKind::kDeleted, table, 0));
+      facts.may_be_updated = !any.empty();
+    }
     if (wants_ruled_) {
       BRAID_ASSIGN(facts.is_ruled_by_both, have_both_ruled(id));
     }

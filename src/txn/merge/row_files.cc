@@ -4,12 +4,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "txn/write/working_memory.h"
 
 namespace braid::merge {
 namespace {
 
-constexpr std::uint64_t kFileRowsMax = std::uint64_t{1} << 19U;
+constexpr env::Cap kFileRowsMax{std::uint64_t{1} << 19U, 4, env::Beyond::kSpills};
 constexpr std::uint64_t kFileBatchBytesMax = std::uint64_t{16} << 20U;
 
 std::uint64_t stored_bytes_of(const std::vector<Value>& values) {
@@ -45,8 +46,8 @@ RowFiles::RowFiles(const history::Store& store, const write::Writer* writer,
       memory_bytes_max_(memory_bytes),
       format_{.batch_bytes = std::min(kFileBatchBytesMax, memory_bytes / 4), .with_previous = true},
       memory_(store),
-      files_{table::PieceWriter(begin, {&size, kFileRowsMax}),
-             table::PieceWriter(begin, {&size, kFileRowsMax})} {
+      files_{table::PieceWriter(begin, {&size, kFileRowsMax()}),
+             table::PieceWriter(begin, {&size, kFileRowsMax()})} {
   const write::FragmentCost cost(type);
   memory_per_row_ = cost.per_row;
   memory_per_byte_ = cost.per_packed_byte;

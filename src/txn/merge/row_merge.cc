@@ -101,15 +101,31 @@ class RowMerger {
 
   /// Whichever side deletes the row last decides all of it, so no mixture of the two is right.
   Result<MaybeRow> merge_recreated() {
-    const Resolutions none;
-    Conflicts trial(MergeStrategy::kFail, none);
-    RowMerger by_cells({facts_, declaring_}, table_, id_, rows_, rivals_, trial);
-    by_cells.type_name_ = type_name_;
-    BRAID_ASSIGN(MaybeRow merged, by_cells.merge_cells());
-    if (trial.empty() && (merged == rows_[kOurs] || merged == rows_[kTheirs])) return merged;
+    BRAID_ASSIGN(MaybeRow merged, merge_if_clean(*facts_));
+    bool is_settled = merged == rows_[kOurs] || merged == rows_[kTheirs];
+    if (is_settled && facts_->may_be_updated) {
+      RowFacts of_updates = *facts_;
+      of_updates.is_recreated = false;
+      BRAID_ASSIGN(const MaybeRow updated, merge_if_clean(of_updates));
+      is_settled = updated == merged;
+    }
+    if (is_settled) return merged;
     return std::move(rows_[winner_of(
         report(MergeConflict::Kind::kDivergentUpdate, nullptr,
-               "both sides deleted the row and created it with different values"))]);
+               facts_->may_be_updated
+                   ? "both sides changed the row, and may have deleted it and created it again"
+                   : "both sides deleted the row and created it with different values"))]);
+  }
+
+  /// Gives no row if a cell conflicts.
+  Result<MaybeRow> merge_if_clean(const RowFacts& facts) {
+    const Resolutions none;
+    Conflicts trial(MergeStrategy::kFail, none);
+    RowMerger by_cells({&facts, declaring_}, table_, id_, rows_, rivals_, trial);
+    by_cells.type_name_ = type_name_;
+    BRAID_ASSIGN(MaybeRow merged, by_cells.merge_cells());
+    if (!trial.empty()) merged.reset();
+    return merged;
   }
 
   /// Empty for a cell that cannot have a rule.

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "txn/history/earlier_marks.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/row_facts.h"
@@ -101,8 +102,8 @@ class MergedInput final : public MergeInput {
 
  private:
   Result<MaybeRow> nested_row(TableId table, const std::string& id) const {
-    constexpr std::size_t kDepthMax = 32;
-    if (evaluation_.depth > kDepthMax) {
+    constexpr env::Cap kDepthMax{32, 1, env::Beyond::kSpills};
+    if (evaluation_.depth > kDepthMax()) {
       evaluation_.postponed.emplace_back(this, table);
       return Error(ErrorCode::cancelled, "the row of an earlier merge base is needed first");
     }

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(revise DEPS util value state schema table index commit history write domain merge undo load LIBS fmt::fmt)
+braid_layer(revise DEPS util env value state schema table index commit history write domain merge undo load LIBS fmt::fmt)

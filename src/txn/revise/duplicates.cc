@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cap.h"
 #include "base/util/quoting.h"
 #include "storage/table/row_fields.h"
 #include "storage/table/schemaless_row.h"
@@ -27,7 +28,7 @@ namespace {
 constexpr std::uint64_t kDuplicateEntryBytes = 192;
 constexpr std::uint64_t kComparedRowsMax = 50'000;
 /// Beyond this many new rows, reading the target's costs less than a look-up for each.
-constexpr std::uint64_t kLookedUpRowsMax = 1'000;
+constexpr env::Cap kLookedUpRowsMax{1'000, 2, env::Beyond::kSpills};
 /// A value that more nodes have is common.
 constexpr std::uint64_t kValueHoldersMax = 64;
 
@@ -61,7 +62,7 @@ class TableSearch {
   Status for_each_of_source(const std::function<Status(table::RowImage&&)>& visit) {
     const auto limited = [&](table::RowImage&& row) -> Result<bool> {
       if (++source_rows_ > kComparedRowsMax) return out.is_complete = false;
-      if (slot.is_edge && source_rows_ == kLookedUpRowsMax + 1) {
+      if (slot.is_edge && source_rows_ == kLookedUpRowsMax() + 1) {
         BRAID_ASSIGN(const auto writes, target_writes());
         if (writes && writes->new_rows == 0) return false;
       }

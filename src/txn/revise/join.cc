@@ -182,7 +182,6 @@ class Joiner {
   }
 
   Status pair_edges(const TypeSlot& slot) {
-    constexpr std::size_t kComparisonsMax = 10'000;  // between two nodes
     history::Charge memory(draft_.store());
     EdgesByPlace places;
     BRAID_TRY(for_each_unpaired(slot, [&](Side side, table::RowImage&& edge) -> Status {
@@ -193,15 +192,16 @@ class Joiner {
                          memory_of(places[place][side].emplace_back(std::move(edge))));
     }));
     for (const auto& [place, edges] : places) {
-      if (edges[kOurs].size() * edges[kTheirs].size() > kComparisonsMax) {
-        report_.is_complete = false;
-        continue;
-      }
       Candidates candidates;
+      std::vector<std::size_t> their_matches(edges[kTheirs].size());
       for (const table::RowImage& ours : edges[kOurs]) {
-        for (const table::RowImage& theirs : edges[kTheirs]) {
+        for (std::size_t i = 0, matches = 0; i < their_matches.size(); ++i) {
           BRAID_TRY(draft_.store().step_row());
-          if (values_agree(slot, ours, theirs)) candidates.emplace(ours.id, theirs.id);
+          const bool are_both_ambiguous = matches > 1 && their_matches[i] > 1;
+          if (are_both_ambiguous || !values_agree(slot, ours, edges[kTheirs][i])) continue;
+          candidates.emplace(ours.id, edges[kTheirs][i].id);
+          ++matches;
+          ++their_matches[i];
         }
       }
       BRAID_TRY(add_unambiguous(slot, candidates));

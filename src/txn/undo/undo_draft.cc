@@ -318,10 +318,8 @@ class UndoDraft {
 
   /// They keep a merge from summing this change and the same undo on another branch.
   std::vector<table::Mark> mark_numbers(Draft& draft) const {
-    constexpr std::size_t kNamedMax = 1'024;
     const std::uint64_t salt = table::content_hash_salt(store_.graph);
     table::MarkCollector marks;
-    std::set<table::CommitPlace> named;
     for (const auto& [key, outcome] : changes_.rows) {
       if (key.table == kDeclarations) continue;
       const Draft::Row row =
@@ -329,11 +327,8 @@ class UndoDraft {
       if (!changes_number(versions_.type(key.table), row)) continue;
       std::set<std::string> items{table::replayed_item({landmarks_.named, true})};
       if (!landmarks_.named && !outcome.replays.empty()) items.clear();
-      for (const table::Replay& replay : outcome.replays) {
-        if (named.size() < kNamedMax) named.insert(replay.commit);
-        items.insert(
-            table::replayed_item(named.contains(replay.commit) ? replay : table::Replay{{}, true}));
-      }
+      for (const table::Replay& replay : outcome.replays)
+        items.insert(table::replayed_item(replay));
       table::Mark mark{table::MarkKind::kReplayed, key.table, table::row_mark_hash(salt, key.id)};
       for (const std::string& item : items) mark.detail += item;
       marks.add(std::move(mark));

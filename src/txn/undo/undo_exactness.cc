@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "base/env/cap.h"
 #include "base/util/error_reason.h"
 
 namespace braid::merge::undo {
@@ -35,7 +36,7 @@ Error cannot_recompute(const Error& cause, std::string_view problem, std::string
 
 Result<bool> are_disjoint(Versions& versions, const std::vector<const Commit*>& own,
                           const std::vector<const Commit*>& others) {
-  constexpr std::size_t kCommitsAtOnce = 256;
+  constexpr env::Cap kCommitsAtOnce{256, 2, env::Beyond::kSpills};
   std::set<TableId> tables;
   for (const Commit* const commit : own)
     tables.insert(commit->tables.begin(), commit->tables.end());
@@ -53,9 +54,9 @@ Result<bool> are_disjoint(Versions& versions, const std::vector<const Commit*>& 
     BRAID_ASSIGN(const bool is_known, versions.graph().add_written(*commit, 0, own_ids));
     if (!is_known) return false;
   }
-  for (std::size_t first = 0; first < others.size(); first += kCommitsAtOnce) {
+  for (std::size_t first = 0; first < others.size(); first += kCommitsAtOnce()) {
     IdsByTable ids = own_ids;
-    for (std::size_t i = first; i < std::min(others.size(), first + kCommitsAtOnce); ++i) {
+    for (std::size_t i = first; i < std::min(others.size(), first + kCommitsAtOnce()); ++i) {
       BRAID_ASSIGN(const bool is_known, versions.graph().add_written(*others[i], 1, ids));
       if (!is_known) return false;
       for (const commit::JoinedRow& row : others[i]->joined) {  // a merge need not write such a row

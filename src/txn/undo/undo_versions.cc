@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "base/env/cap.h"
 #include "base/value/convert.h"
 #include "storage/schema/default_value.h"
 #include "storage/schema/named_syntax.h"
@@ -46,9 +47,9 @@ schema::TypeRef Versions::type_in(const schema::Schema& schema, TableId table) {
 }
 
 Result<Versions::View> Versions::view(Position commit) {
-  constexpr std::size_t kViewsMax = 2'048;
+  constexpr env::Cap kViewsMax{2'048, 2, env::Beyond::kSpills};
   if (const auto known = views_.find(commit); known != views_.end()) return known->second;
-  if (views_.size() == kViewsMax) views_.clear();
+  if (views_.size() == kViewsMax()) views_.clear();
   if (head_.branch.head && head_.branch.head->position == commit)
     return views_[commit] = std::make_shared<const history::CommitView>(head_);
   history::Revision revision;

@@ -3,15 +3,16 @@
 
 #include <utility>
 
+#include "base/env/cap.h"
 #include "txn/commit/marks_record.h"
 
 namespace braid::write {
 
 Status MarkWriter::add(const std::vector<table::Mark>& marks) {
-  constexpr std::size_t kMarksPerRecord = 8'192;
+  constexpr env::Cap kMarksPerRecord{8'192, 2, env::Beyond::kSpills};
   for (const table::Mark& mark : marks) {
     const bool is_same_entry = !waiting_.empty() && waiting_.back().row == mark.row;
-    if (waiting_.size() >= kMarksPerRecord && !is_same_entry) BRAID_TRY(flush());
+    if (waiting_.size() >= kMarksPerRecord() && !is_same_entry) BRAID_TRY(flush());
     waiting_.push_back(mark);
   }
   return Unit{};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "base/util/hash.h"
 #include "storage/state/state_view.h"
 
@@ -60,12 +61,12 @@ Result<RecordedEntries::Pending> RecordedEntries::filter(commit::PreparedChange&
 }
 
 void RecordedEntries::add(const Pending& committed, const commit::Outcome& outcome) {
-  constexpr std::size_t kKnownMax = std::size_t{1} << 18U;
+  constexpr env::Cap kKnownMax{std::size_t{1} << 18U, 4, env::Beyond::kSpills};
   // A change that was built again has other entries.
   if (committed.entries.empty() || outcome.replayed || outcome.attempts > 1) return;
   const env::Lock lock(mutex_);
   if (committed.epoch != epoch_) return;
-  if (known_.size() + committed.entries.size() > kKnownMax) known_.clear();
+  if (known_.size() + committed.entries.size() > kKnownMax()) known_.clear();
   for (const table::EntryDigest& entry : committed.entries)
     known_.insert(known_hash(committed.scope, entry, outcome.receipt.position));
 }

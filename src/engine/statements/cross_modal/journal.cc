@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
@@ -20,9 +21,9 @@ void Journal::forget() {
 }
 
 bool Journal::make_room(std::uint64_t more) {
-  constexpr std::uint64_t kBytesMax = std::uint64_t{64} << 20U;
+  constexpr env::Cap kBytesMax{std::uint64_t{64} << 20U, 2000, env::Beyond::kConflicts};
   bytes_ += (2 * sizeof(Statement)) + more;
-  if (is_forgotten_ || bytes_ > kBytesMax) forget();
+  if (is_forgotten_ || bytes_ > kBytesMax()) forget();
   return !is_forgotten_;
 }
 

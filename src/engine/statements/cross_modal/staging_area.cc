@@ -5,6 +5,7 @@
 #include <tuple>
 #include <unordered_map>
 
+#include "base/env/cap.h"
 #include "base/util/assert.h"
 #include "base/value/derived_id.h"
 #include "engine/core/graph_core.h"
@@ -42,7 +43,7 @@ constexpr std::uint64_t kStagedPredicateBytes = 512;
 /// not once for each statement. The result refers to `all`.
 std::vector<table::Predicate> joined_predicates(const std::vector<table::Predicate>& all) {
   // Other commits wait for these tests. More of them count as a conflict.
-  constexpr std::size_t kRowTestsMax = std::size_t{1} << 18U;
+  static constexpr env::Cap kRowTestsMax{std::size_t{1} << 18U, 4, env::Beyond::kConflicts};
   std::map<std::tuple<TableId, bool, bool>, std::vector<const table::Predicate*>> groups;
   for (const table::Predicate& each : all)
     groups[{each.table, each.may_mean != nullptr, each.terms.empty()}].push_back(&each);
@@ -56,7 +57,7 @@ std::vector<table::Predicate> joined_predicates(const std::vector<table::Predica
     if (!first.may_mean) continue;
     joined.back().may_mean = [parts =
                                   std::move(group.second)](std::span<const table::RowImage> rows) {
-      return parts.size() * rows.size() > kRowTestsMax ||
+      return parts.size() * rows.size() > kRowTestsMax() ||
              std::ranges::any_of(parts, [&](const auto* each) { return each->may_mean(rows); });
     };
   }
@@ -114,9 +115,10 @@ void StagingArea::add_footprint(table::Footprint footprint, BranchIncarnation re
   const std::string fork = branch_bytes(read_on);
   const std::string branch = branch_bytes(snapshot_.branch().incarnation);
   // The keys of many large statements would use up the memory of the transaction.
-  constexpr std::size_t kLargeStatementKeys = 8'192;
-  constexpr std::size_t kKeysMax = std::size_t{1} << 18U;
-  const bool is_full = footprint.keys.size() > kLargeStatementKeys && keys_read_.size() > kKeysMax;
+  constexpr env::Cap kLargeStatementKeys{8'192, 2, env::Beyond::kConflicts};
+  constexpr env::Cap kKeysMax{std::size_t{1} << 18U, 4, env::Beyond::kConflicts};
+  const bool is_full =
+      footprint.keys.size() > kLargeStatementKeys() && keys_read_.size() > kKeysMax();
   std::unordered_multimap<table::Term, std::optional<table::Term>> parts;
   for (const table::PartialRead& each : footprint.partial) parts.emplace(each.key, each.edge_type);
   for (std::string& key : footprint.keys) {

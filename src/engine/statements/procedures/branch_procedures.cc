@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cap.h"
 #include "engine/core/diff_reading.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/procedures/graph_procedure.h"
@@ -13,7 +14,7 @@ namespace braid::engine {
 namespace {
 
 Status yield_diff(apoc::Routine& call, const StatementOrigin& origin) {
-  static constexpr std::uint64_t kDiffPageRows = 256;
+  static constexpr env::Cap kDiffPageRows{256, 2, env::Beyond::kSpills};
   DiffRange range{.from = {}, .to = {}, .from_merge_base = true};
   BRAID_ASSIGN(range.to, revision_argument(call[0], "source", origin));
   BRAID_ASSIGN(range.from, revision_argument(call[1], "target", origin, true));
@@ -21,7 +22,7 @@ Status yield_diff(apoc::Routine& call, const StatementOrigin& origin) {
     BRAID_TRY(emit_values(call, diff_rows(cursor.summary()).rows));
     while (true) {
       Diff page;
-      BRAID_ASSIGN(page.rows, cursor.next(kDiffPageRows));
+      BRAID_ASSIGN(page.rows, cursor.next(kDiffPageRows()));
       if (page.rows.empty()) return Unit{};
       BRAID_TRY(emit_values(call, diff_rows(std::move(page)).rows));
     }

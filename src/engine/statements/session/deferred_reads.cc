@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/env/cap.h"
 #include "base/value/float_list.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/request_vectors.h"
@@ -23,7 +24,7 @@ struct FingerprintWriter {
   std::string out;
 
   template <class T>
-    requires std::is_trivially_copyable_v<T>
+  requires std::is_trivially_copyable_v<T>
   void operator()(const T& plain) {
     // The one byte of Null has no value.
     if constexpr (!std::is_empty_v<T>)
@@ -67,7 +68,7 @@ std::uint64_t hash_of_parameters(const Parameters& parameters) {
 }
 
 void RowsFingerprint::add(const runtime::Rows& rows) {
-  constexpr std::uint64_t kRepeatedBytesMax = std::uint64_t{4} << 20U;
+  constexpr env::Cap kRepeatedBytesMax{std::uint64_t{4} << 20U, 200, env::Beyond::kConflicts};
   if (!is_known) return;
   FingerprintWriter writer;
   for (const std::vector<Value>& row : rows) {
@@ -79,7 +80,7 @@ void RowsFingerprint::add(const runtime::Rows& rows) {
     chain = base::xxh3_128(writer.out);
   }
   count += rows.size();
-  is_known = bytes <= kRepeatedBytesMax;
+  is_known = bytes <= kRepeatedBytesMax();
 }
 
 std::shared_ptr<RowsFingerprint> DeferredReads::add(

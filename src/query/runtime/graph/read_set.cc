@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "query/datum/compare.h"
 #include "query/runtime/graph/stored_row.h"
 #include "storage/table/conflict_terms.h"
@@ -12,7 +13,7 @@ namespace braid::runtime {
 namespace {
 
 /// The sequencer tests each term while other commits wait.
-constexpr std::size_t kSearchTermsMax = 4096;
+constexpr env::Cap kSearchTermsMax{4096, 2, env::Beyond::kConflicts};
 
 table::Term looked_up_term(TableId table, std::string_view property, const Datum& value) {
   if (value.is(Type::string)) return table::text_term(table, property, value.text());
@@ -119,7 +120,7 @@ void ReadSet::add_search(const schema::RecordType& type, std::string_view label,
   if (type.is_schemaless) {
     table::TermQuery query;
     if (!label.empty()) query.label = table::label_term(type.id, label);
-    for (std::size_t i = 0; i < properties.size() && reads->terms.size() < kSearchTermsMax; ++i)
+    for (std::size_t i = 0; i < properties.size() && reads->terms.size() < kSearchTermsMax(); ++i)
       query.values.push_back(looked_up_term(type.id, properties[i], values[i]));
     reads->terms.insert(std::move(query));
   }

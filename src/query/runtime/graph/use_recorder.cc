@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "query/datum/kernel.h"
 #include "query/plan/names.h"
 #include "query/runtime/graph/virtual_edges.h"
@@ -16,7 +17,7 @@ using algebra::UseProbe;
 using table::RowUse;
 
 /// Beyond so many notes of reads, or keys of one pattern, they are widened at once.
-constexpr std::size_t kRecordedReadsMax = std::size_t{1} << 19U;
+constexpr env::Cap kRecordedReadsMax{std::size_t{1} << 19U, 8, env::Beyond::kConflicts};
 
 void sort_cell_names(std::vector<table::CellName>& names) {
   std::ranges::sort(names);
@@ -98,7 +99,7 @@ void UseRecorder::add_read(Note note, Use use) {
         last.cell_flags == note.cell_flags && last.row_flags == note.row_flags)
       return;
   }
-  if (++notes.reads <= kRecordedReadsMax) return notes.rows.push_back(note);
+  if (++notes.reads <= kRecordedReadsMax()) return notes.rows.push_back(note);
   RowUse& any = notes.any_row[table_position(note.element)];
   any.flags |= note.row_flags;
   if (note.cell_flags != 0) any.add_cell(note.name, note.cell_flags);
@@ -221,7 +222,7 @@ void UseRecorder::note_probe(const std::shared_ptr<const UseProbe>& probe, Opera
     if (!values.is(Type::list) || values.elements().empty()) add_lookup(pattern, operands, row, {});
     for (std::size_t i = 0; values.is(Type::list) && i < values.elements().size(); ++i)
       add_lookup(pattern, operands, row, values.elements()[i]);
-    pattern.is_widened = pattern.reads.keys.size() > kRecordedReadsMax;
+    pattern.is_widened = pattern.reads.keys.size() > kRecordedReadsMax();
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "base/env/spill_space.h"
 #include "query/plan/analysis.h"
 
@@ -29,7 +30,9 @@ bool is_memory_error(const Error& error) {
 std::uint64_t memory_share(Context& context) {
   Spilling& state = context.spilling;
   if (state.operators == 0) state.operators = std::max<std::size_t>(count_operators(state.plan), 1);
-  return std::max<std::uint64_t>(context.budget.bytes_max() / (8 * state.operators), 1024);
+  constexpr std::uint64_t kBytesMin = 1024;
+  constexpr env::Cap kBytesMax{UINT64_MAX, kBytesMin, env::Beyond::kSpills};
+  return std::clamp(context.budget.bytes_max() / (8 * state.operators), kBytesMin, kBytesMax());
 }
 
 Status check_disk_room(const Context& context, std::uint64_t bytes) {

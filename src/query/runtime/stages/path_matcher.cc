@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/env/cap.h"
+
 namespace braid::runtime {
 namespace {
 
@@ -110,7 +112,7 @@ PathMatcher::PathMatcher(Context& context, const algebra::Expand& expand)
 }
 
 Status PathMatcher::start(const Batch& input, std::size_t row, Element from, Element to) {
-  constexpr std::size_t kKeptHopsMax = std::size_t{1} << 17U;
+  constexpr env::Cap kKeptHopsMax{std::size_t{1} << 17U, 2, env::Beyond::kSpills};
   row_ = {1, input.row(row).columns};
   PathArguments arguments{{1}, {}};
   for (const auto& entry : row_.columns) {
@@ -122,7 +124,7 @@ Status PathMatcher::start(const Batch& input, std::size_t row, Element from, Ele
   const bool is_valid = graph_version_ == version && are_same_arguments(arguments, arguments_);
   const bool is_same_search = is_valid && from == from_;
   for (SegmentReader& reader : readers_) {
-    if (!is_valid || (!is_same_search && reader.size() > kKeptHopsMax)) reader.clear();
+    if (!is_valid || (!is_same_search && reader.size() > kKeptHopsMax())) reader.clear();
   }
   graph_version_ = version;
   arguments_ = std::move(arguments);

@@ -2,6 +2,7 @@
 // Sort. Before a Limit it keeps only the rows that can be among the first.
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "query/datum/kernel.h"
 #include "query/datum/select.h"
 #include "query/runtime/row_order.h"
@@ -155,9 +156,9 @@ class TopRowsCombiner final : public Combiner {
 };
 
 std::unique_ptr<Combiner> SortStage::make_combiner(Context& thread) {
-  constexpr std::uint64_t kRowsMax = 4096;
+  constexpr env::Cap kRowsMax{4096, 2, env::Beyond::kSpills};
   const auto range = limit_ == nullptr ? RowRange() : range_of(*limit_, context_);
-  if (!range || range->end > kRowsMax) return nullptr;
+  if (!range || range->end > kRowsMax()) return nullptr;
   return std::make_unique<TopRowsCombiner>(thread, op_, limit_);
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/cap.h"
 #include "query/lang/sparql/rdf/quad_uses.h"
 #include "storage/schema/schemaless.h"
 
@@ -37,9 +38,9 @@ Status QuadStore::note_restated(const IdQuad& quad) {
 
 void QuadStore::note_match(const IdQuad& pattern) {
   // Beyond so many, only the predicates count.
-  constexpr std::size_t kMatchesMax = 4'096;
+  constexpr env::Cap kMatchesMax{4'096, 2, env::Beyond::kConflicts};
   if (!mapping_->image().has_branches()) return;
-  const bool is_exact = matched_.size() < kMatchesMax;
+  const bool is_exact = matched_.size() < kMatchesMax();
   matched_.insert({is_exact ? pattern[0] : 0, pattern[1], is_exact ? pattern[2] : 0, 0});
 }
 
