@@ -72,13 +72,13 @@ def _place_frame() -> bytes:
 
 
 def _words(name: str, field: Field, value: Any) -> list[str]:
-    """A flag that is set has one empty word."""
+    """A flag that is set has one empty word. That of an input may be switched off."""
     if value is None:
         return []
     if field.is_flag:
         if value not in (False, True):
             raise errors.InvalidError(f"{name} must be True or False", field=name)
-        return [""] if value else []
+        return [""] if value else ["false"] if field.is_per_input else []
     if isinstance(value, bool):
         return ["yes" if value else "no"]
     is_list = isinstance(value, Iterable) and not isinstance(value, str)

@@ -211,7 +211,8 @@ class MergeMethods(View):
 
     def protect(self, *, approvals: int | None = None, checks: Mapping[str, str] | None = None,
                 drop_checks: Iterable[str] = (), self_approval: bool | None = None,
-                independent: bool = False, merge_if: str | Mapping[str, str | None] | None = None,
+                independent: bool | None = None,
+                merge_if: str | Mapping[str, str | None] | None = None,
                 **write: str | int | None) -> None:
         """Lets this branch change only through merge requests. What is not given stays as it is.
 
@@ -222,19 +223,19 @@ class MergeMethods(View):
             drop_checks: The names of the checks and conditions to remove.
             self_approval: Whether an actor who wrote to the source can approve; False in a new
                 protection.
-            independent: True means the same as `self_approval=False`.
+            independent: The opposite of `self_approval`.
             merge_if: Conditions under which a queue merges a request without approvals:
                 `"additions"`, or queries by name. In a mapping, `"additions"` has the query None.
         """
         conditions = {merge_if: None} if isinstance(merge_if, str) else merge_if or {}
         named = [_review.check_field(name, query) for name, query in (checks or {}).items()]
         dropped = [drop_checks] if isinstance(drop_checks, str) else list(drop_checks)
+        added = [_review.check_field(name, query) if query else name
+                 for name, query in conditions.items()]
         self._command("branch/protect", self._write(write), name=self.branch, approvals=approvals,
                       check=named or None, drop_check=dropped or None,
-                      merge_if=[_review.check_field(name, query) if query else name
-                                for name, query in conditions.items()] or None,
-                      self_approval=self_approval or None,
-                      independent=independent or self_approval is False or None)
+                      merge_if=None if merge_if is None else added,
+                      self_approval=self_approval, independent=independent)
 
     def unprotect(self, **write: str | int | None) -> None:
         """Removes the protection of this branch."""

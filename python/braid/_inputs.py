@@ -101,7 +101,8 @@ def split_options(options: Options, others: Iterable[str] = ()) -> tuple[Options
     rest = {name: settings.pop(name) for name in settings.keys() - known}
     for name, value in list(settings.items()):
         if name == "header":
-            settings["no_header"] = not value
+            if not value:
+                settings["no_header"] = not settings.pop(name)
         elif name in ("rename", "reference") and isinstance(value, Mapping):
             settings[name] = [_pair_text(str(column), str(new)) for column, new in value.items()]
         elif name in REPEATABLE:

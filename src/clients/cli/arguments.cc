@@ -21,6 +21,7 @@
 #include "clients/cli/misspelling.h"
 #include "clients/cli/result_help.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/field_values.h"
 #include "engine/operations/refresh.h"
 #include "engine/operations/text/text.h"
 
@@ -217,7 +218,7 @@ WordList collect_values(const ParsedCommand& command, Arguments& arguments) {
       if (!option.declared.repeats) positionals.push_back(unescaped(option.value));
       for (const std::string& word : option.values) positionals.push_back(unescaped(word));
     } else if (option.declared.is_flag()) {
-      if (option.flag) arguments.set(option.declared);
+      ops::set_flag(arguments, option.declared, option.flag);
     } else {
       WordList values = option.values.empty() ? WordList{option.value} : option.values;
       std::ranges::transform(values, values.begin(), unescaped);
@@ -309,8 +310,16 @@ void set_file_groups(std::vector<ops::FileGroup> groups, Arguments& arguments) {
   if (groups.empty())
     groups = {{}, {arguments.texts(*list), {}}};  // an option precedes the command
   WordList files;
-  for (const ops::FileGroup& group : groups)
+  for (ops::FileGroup& group : groups) {
     files.insert(files.end(), group.files.begin(), group.files.end());
+    for (ops::FileGroup::Setting& each : std::exchange(group.settings, {})) {
+      if (ops::is_switched_off(each.name, each.value)) {
+        ops::set_flag(group, arguments.operation(), *arguments.operation().find(each.name), false);
+      } else {
+        group.settings.push_back(std::move(each));
+      }
+    }
+  }
   if (!files.empty()) arguments.set(*list, std::move(files));
   arguments.file_groups = std::move(groups);
 }

@@ -12,6 +12,7 @@
 #include "base/value/document_text.h"
 #include "base/value/fields.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/field_values.h"
 #include "engine/operations/input_options.h"
 #include "engine/operations/vectors.h"
 #include "formats/json/json.h"
@@ -51,9 +52,8 @@ std::span<const Value> items_in(const Value& value) {
   return list == nullptr ? std::span(&value, 1) : std::span(*list);
 }
 
-/// A flag that is set has one empty word.
+/// Requires: the field is no flag.
 Words option_words(const ops::Field& option, const Value& value) {
-  if (option.is_flag()) return value == Value(true) ? Words(1) : Words();
   if (value == Value(false) && option.name != ops::kVectors.name) return {};
   Words words;
   for (const Value& item : items_in(value))
@@ -64,6 +64,32 @@ Words option_words(const ops::Field& option, const Value& value) {
 Error invalid_input(const ops::Field& option, std::string_view problem) {
   return Error(ErrorCode::bad_request, fmt::format("{}: {}", option.name, problem))
       .with("field", std::string(option.name));
+}
+
+void add_file_setting(const ops::Operation& command, const ops::Field& setting, const Value& value,
+                      ops::FileGroup& group) {
+  if (!setting.is_flag()) {
+    for (std::string& word : option_words(setting, value))
+      group.settings.push_back({setting.name, std::move(word)});
+  } else if (const bool* const is_on = value.as<bool>()) {
+    ops::set_flag(group, command, setting, *is_on);
+  }
+}
+
+/// For a field that is neither a file nor JSON.
+Status set_option(const ops::Field& option, const Value& value, ops::Arguments& arguments) {
+  const ops::Operation& command = arguments.operation();
+  if (option.is_flag()) {
+    if (const bool* const is_on = value.as<bool>()) ops::set_flag(arguments, option, *is_on);
+  } else if (Words words = option_words(option, value); !words.empty()) {
+    arguments.set(option, std::move(words));
+  } else if (value.is<Value::List>()) {
+    BRAID_TRY(ops::check_empty_list(command, option));
+  }
+  if (option.excludes == ops::kJson.name && arguments.has(option)) arguments.erase(ops::kJson);
+  if (file_setting(command, option.name) != nullptr)
+    add_file_setting(command, option, value, arguments.file_groups.front());
+  return Unit{};
 }
 
 /// `form` is the member that `given` stands for unless it is an object.
@@ -81,8 +107,7 @@ Status add_inline_input(const ops::Field& option, const Value& given, const std:
     const std::string& member = members[i];
     const auto* const text = values[i].as<std::string>();
     if (const ops::Field* const setting = file_setting(arguments.operation(), member)) {
-      for (std::string& word : option_words(*setting, values[i]))
-        group.settings.push_back({setting->name, std::move(word)});
+      add_file_setting(arguments.operation(), *setting, values[i], group);
     } else if (text != nullptr && member == "name") {
       group.files = {*text};
     } else if (text != nullptr && !bytes && (member == "text" || member == "base64")) {
@@ -125,15 +150,9 @@ Result<CommandRequest> request_of(const ops::Operation& command, const Value::Ob
   arguments.file_groups.emplace_back();
   arguments.set(ops::kJson);
   const bool* const is_base64 = columnar::find_field_as<bool>(fields, "base64");
-  const Value yes = true;
   for (const ops::Field& option : command.fields) {
-    const Value* value =
+    const Value* const value =
         is_json_field(command, option) ? columnar::find_field(fields, option.name) : nullptr;
-    // `header: false` means `no_header: true`.
-    if (option.name.starts_with("no_")) {
-      const bool* const opposite = columnar::find_field_as<bool>(fields, option.name.substr(3));
-      if (opposite != nullptr && !*opposite) value = &yes;
-    }
     if (value == nullptr || (value->is_null() && option.type != ops::FieldType::kJson)) continue;
     if (is_base64 != nullptr && *is_base64 && is_file_value(command, option)) {
       BRAID_TRY(add_inline_input(option, *value, "base64", request));
@@ -145,12 +164,8 @@ Result<CommandRequest> request_of(const ops::Operation& command, const Value::Ob
       if (files.size() > kInlineFilesMax)
         return invalid_input(option, fmt::format("give at most {} files", kInlineFilesMax));
       for (const Value& file : files) BRAID_TRY(add_inline_input(option, file, "text", request));
-    } else if (const Words words = option_words(option, *value); !words.empty()) {
-      arguments.set(option, option.is_flag() ? Words() : words);
-      if (option.excludes == ops::kJson.name) arguments.erase(ops::kJson);
-      if (file_setting(command, option.name) == nullptr) continue;
-      for (const std::string& word : words)
-        arguments.file_groups.front().settings.push_back({option.name, word});
+    } else {
+      BRAID_TRY(set_option(option, *value, arguments));
     }
   }
   return request;

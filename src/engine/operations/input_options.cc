@@ -12,6 +12,7 @@
 
 #include "base/util/ascii.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/field_values.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
 #include "formats/input/tabular/mapping/names.h"
@@ -324,7 +325,8 @@ constexpr InputSetting kInputSettings[] = {
 /// --header and --no-header count as one field.
 std::ptrdiff_t times_given(const FileGroup& group, std::string_view name) {
   return std::ranges::count_if(group.settings, [&](const FileGroup::Setting& given) {
-    return given.name == name || (name == "header" && given.name == "no_header");
+    return (given.name == name || (name == "header" && given.name == "no_header")) &&
+           !is_switched_off(given.name, given.value);
   });
 }
 
@@ -340,8 +342,9 @@ std::string check_placement(const std::vector<FileGroup>& groups, const Field& f
                          name, files.reference());
     groups_with_option += times > 0 ? 1 : 0;
     for (const FileGroup::Setting& given : group.settings) {
-      if (given.name == field.name && field.is_flag() && !given.value.empty())
-        return fmt::format("{} takes no value", field.reference());
+      if (given.name == field.name && field.is_flag() && !given.value.empty() &&
+          given.value != kSwitchedOff)
+        return fmt::format("{} takes no value other than false", field.reference());
     }
   }
   // In "--type A --data a --type B --data b", B is probably meant for b.
@@ -375,7 +378,8 @@ std::vector<Field> single_input_fields() {
 
 base::MarkedText check_input_fields(const Arguments& arguments, const Field& files) {
   for (const InputSetting& setting : kInputSettings) {
-    if (arguments.has(setting.field) && !arguments.has(files))
+    if (arguments.has(setting.field) && !arguments.has(files) &&
+        !is_switched_off(setting.field.name, arguments.text(setting.field)))
       return fmt::format("{} requires {}", setting.field.reference(), files.reference());
     std::string problem = check_placement(arguments.file_groups, setting.field, files);
     if (!problem.empty()) return problem;
@@ -386,7 +390,12 @@ base::MarkedText check_input_fields(const Arguments& arguments, const Field& fil
 Result<InputFile> input_file(std::string path, const std::string& directory, InputOrigin origin) {
   InputFile file{std::move(path)};
   file.rdf_syntax = rdf::syntax_of_path(file.path);
-  for (const auto& [name, value] : origin.options) {
+  for (auto at = origin.options.begin(); at != origin.options.end(); ++at) {
+    const auto& [name, value] = *at;
+    const auto switches_off = [&at](const auto& later) {
+      return later.first == at->first && is_switched_off(later.first, later.second);
+    };
+    if (std::any_of(at, origin.options.end(), switches_off)) continue;
     const auto* const setting = std::ranges::find(
         kInputSettings, name, [](const InputSetting& each) { return each.field.name; });
     const bool is_known = setting != std::end(kInputSettings);

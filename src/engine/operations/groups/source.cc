@@ -11,6 +11,7 @@
 #include "engine/core/sources.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/field_values.h"
 #include "engine/operations/input_options.h"
 #include "engine/operations/refresh.h"
 #include "engine/operations/table.h"
@@ -64,7 +65,7 @@ std::vector<Value> source_row(const SourceInfo& source, const schema::Schema& sc
   for (const engine::SourceInput& input : source.inputs) {
     add(files, input.location);
     for (const auto& [name, value] : input.options) {
-      if (name != "type" && name != "table_name")
+      if (name != "type" && name != "table_name" && !is_switched_off(name, value))
         add(options,
             Field{.name = name}.spelled() + (value.empty() ? "" : ' ' + base::shell_word(value)));
     }
@@ -108,7 +109,7 @@ Status run_set(Call& call) {
   for (const Field& field : single_input_fields()) {
     if (!arguments.has(field)) continue;
     for (std::string& value :
-         field.is_flag() ? std::vector<std::string>(1) : arguments.texts(field))
+         field.is_flag() ? std::vector{arguments.text(field)} : arguments.texts(field))
       change.options.emplace_back(field.name, std::move(value));
   }
   return reply_change(call, change);
