@@ -28,6 +28,7 @@
 #include "txn/domain/work/work_domain.h"
 #include "txn/domain/work/work_requests.h"
 #include "txn/history/branches.h"
+#include "txn/merge/brought_writes.h"
 #include "txn/write/write_operation.h"
 
 namespace braid::work {
@@ -106,6 +107,20 @@ Result<bool> attempt_has_commits(const Graph& graph, const std::string& tenant,
   const auto head = engine::Handles::graph(core->shared_from_this()).log(branch, 1);
   if (!head && head.error().code() != ErrorCode::not_found) return head.error();
   return head && !head->empty() && head->front().branch == branch;
+}
+
+/// Whether the target has a queue, and the attempt has idle writes for it to merge.
+Result<bool> has_idle_writes_for_queue(const Graph& graph, const std::string& tenant,
+                                       const std::string& source, const std::string& target) {
+  BRAID_ASSIGN(auto* const core, engine::Permit(graph).core({need::domain_read(kDomain, tenant)}));
+  BRAID_ASSIGN(const auto root, core->root());
+  const manifest::Branch* const from = root->branch(source);
+  const manifest::Branch* const into = root->branch(target);
+  if (from == nullptr || into == nullptr || !from->head) return false;
+  const commit::DomainView entries(root->view(), review::kDomain, root->position);
+  BRAID_ASSIGN(const auto protection, domain::read_protection(entries, into->incarnation));
+  if (!protection || protection->conditions.empty()) return false;
+  return merge::brings_idle_writes(core->store(), *root, *from, *into);
 }
 
 /// The sources of the open merge requests, including those that the caller may not read.
@@ -319,7 +334,10 @@ Result<Receipt> finish_with_request(Graph& graph, const std::string& tenant, con
   own.branch = manifest::kMainBranch;
   BRAID_TRY(graph.read(source));
   BRAID_ASSIGN(const bool has_commits, attempt_has_commits(graph, tenant, source));
-  if (!has_commits) return queues.finish(ticket, {}, own);
+  BRAID_ASSIGN(const bool has_work,
+               has_commits ? Result<bool>(true)
+                           : has_idle_writes_for_queue(graph, tenant, source, options.branch));
+  if (!has_work) return queues.finish(ticket, {}, own);
   const auto propose = [&](engine::GraphCore& core) -> Result<Receipt> {
     BRAID_ASSIGN(const auto root, core.root());
     BRAID_ASSIGN(const auto* const from, history::find_branch(*root, source));

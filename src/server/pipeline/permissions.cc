@@ -62,7 +62,10 @@ Status Permissions::check_policy(const ActionRequest& request) {
     if (const auto of_server = cluster_.server_policy(who.tenant))
       return of_server->check(who, "", request);
   } else if (rules) {
-    BRAID_TRY(rules->check(who, graph->name, request));
+    // Whoever may change a home branch may discard it. Its next use makes a new one.
+    const bool discards_home = request.action == Action::kBranchDelete && !who.branch.empty() &&
+                               rules->check(who, graph->name, {Action::kChange, who.branch}).ok();
+    if (!discards_home) BRAID_TRY(rules->check(who, graph->name, request));
     // The rows that show a rule to be misspelt may have come with the last commit.
     const Status sound = graph->row_rule_check->run(*rules, graph->name, graph->graph);
     if (sound || rules->rows(who, graph->name) == nullptr) return Unit{};

@@ -72,11 +72,9 @@ std::vector<table::Mark> GroupDecision::idle_marks(const PreparedChange& change)
 }
 
 Status GroupDecision::check_protection(const PreparedChange& change, bool is_commit) {  // C28
-  if (const auto& merge = change.revision.merge) {
-    BRAID_TRY(check_protection(merge->deleted, true));
-    // The domain checks a reviewed merge.
-    if (std::ranges::any_of(change.operations, is_reviewed_merge)) return Unit{};
-  }
+  if (const auto& merge = change.revision.merge) BRAID_TRY(check_protection(merge->deleted, true));
+  // The domain checks a reviewed merge. That of idle writes has no source commit.
+  if (std::ranges::any_of(change.operations, is_reviewed_merge)) return Unit{};
   const bool prepares = is_multi_graph_step(change) && !is_step_under_hold(change);
   if (!is_commit && !prepares && !raises_fence(change.batch, branch_of(change))) return Unit{};
   return check_protection(change.token.branch, false);

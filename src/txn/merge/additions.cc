@@ -7,8 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/coding.h"
 #include "base/value/value_codec.h"
 #include "storage/table/declared_keys.h"
+#include "txn/history/reach.h"
 #include "txn/merge/bulk_writer.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/merged_edits.h"
@@ -63,6 +65,31 @@ bool is_addition(schema::TypeRef type, MaybeRow before, MaybeRow after) {
   });
 }
 
+/// Whether the mark only records how the merged rows came about. Any other kind decides something
+/// for the target, even if no row changes. The engine judges the sources that a kRefreshed sets.
+bool only_records(const table::Mark& mark) {
+  using enum table::MarkKind;
+  constexpr table::MarkKind kRecording[] = {
+      kDeleted, kAbsorbed, kMoved,     kConfirmed, kReplayed, kJoined,    kMerged,
+      kBrought, kCovered,  kRefreshed, kSupplied,  kRuled,    kFootprint, kCaughtUp};
+  return std::ranges::count(kRecording, mark.kind) > 0;
+}
+
+/// The source may have reverted its own writes, but none that the target has.
+Result<bool> has_only_allowed_marks(const history::Store& store, const history::CommitView& target,
+                                    const PlannedCommit& planned) {
+  const history::AncestryIndex index(store, *target.root);
+  const history::Reach ours(index, target.branch);
+  for (const table::Mark& mark : planned.marks) {
+    if (only_records(mark)) continue;
+    if (mark.kind != table::MarkKind::kBroughtUndo || mark.detail.empty()) return false;
+    const Position after{base::ByteReader(mark.detail).varint()};
+    BRAID_ASSIGN(const Position newest, ours.of(mark.origin.branch));
+    if (newest > after) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 bool has_only_appended(const MergeResult& plan) {
@@ -81,6 +108,10 @@ bool has_only_appended(const MergeResult& plan) {
 
 Result<bool> only_adds(const history::Store& store, const history::CommitView& target,
                        const PlannedCommit& planned) {
+  if (planned.catalog != nullptr || planned.migration != nullptr || !planned.operations.empty())
+    return false;
+  BRAID_ASSIGN(const bool are_marks_allowed, has_only_allowed_marks(store, target, planned));
+  if (!are_marks_allowed) return false;
   if (planned.bulk != nullptr) {
     BRAID_ASSIGN(const std::vector<TypeChange> totals, count_merge(*planned.bulk));
     return std::ranges::all_of(

@@ -8,7 +8,8 @@
 namespace braid::merge {
 
 /// Whether the merge only inserts rows, gives nodes labels and properties, appends sentences to
-/// their texts, and lets values grow under their merge rules. A bulk merge may only insert.
+/// their texts, and lets values grow under their merge rules. A bulk merge may only insert. It
+/// is false for all else that a merge can carry, such as a revert that changes no row.
 Result<bool> only_adds(const history::Store& store, const history::CommitView& target,
                        const PlannedCommit& planned);
 

@@ -11,6 +11,7 @@
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
 #include "txn/history/history.h"
+#include "txn/history/picks.h"
 #include "txn/load/refresh_history.h"
 #include "txn/load/refresh_plan.h"
 #include "txn/merge/foreseen_plan.h"
@@ -92,6 +93,7 @@ Result<MergePlan> plan_session_replay(const history::Store& store, const CommitV
     return undo::plan_undo(store, target, {*kind.undo, commit, kind.principal}, decisions, context);
   BRAID_ASSIGN(MergePlan plan,
                undo::plan_commit_replay(store, target, *commit, false, decisions, context));
+  if (plan.commit) plan.commit->trace = history::pick_trace(commit->id);
   if (!plan.commit || plan.result.changes.empty()) return plan;
   BRAID_ASSIGN(const PickedRefreshes picked, picked_refreshes(store, target, commit->position));
   plan.commit->marks.insert(plan.commit->marks.end(), picked.marks.begin(), picked.marks.end());

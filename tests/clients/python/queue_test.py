@@ -116,6 +116,8 @@ class Conditions(QueueCase):
         second.resolve(second.conflicts()[0], braid.OURS)
         second.merge("main")
         self.graph.request(resolved.number).update()
+        self.assertEqual(self.outcome(resolved), ("open", "referred", "touched"))
+        self.actor("reviewer").request(resolved.number).approve()
         self.assertEqual((self.outcome(resolved)[0], self.ann("n")), ("merged", 2))
         self.assertEqual(self.outcome(later)[1], "sent_back")
 

@@ -10,19 +10,21 @@
 
 #include <fmt/format.h>
 
-#include "base/env/mutex.h"
 #include "base/value/fields.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
 #include "engine/data/review/approvers.h"
 #include "engine/data/review/assessments.h"
 #include "engine/data/review/checks.h"
+#include "engine/data/review/queue_turn.h"
 #include "engine/data/review/request_blockers.h"
+#include "engine/data/review/source_settings.h"
 #include "txn/commit/protection.h"
 #include "txn/domain/ordered_set.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/domain/work/work_requests.h"
 #include "txn/merge/additions.h"
+#include "txn/merge/brought_writes.h"
 #include "txn/revise/merge_operation.h"
 #include "txn/write/branch_operation.h"
 #include "txn/write/write_operation.h"
@@ -30,17 +32,13 @@
 namespace braid::review {
 namespace {
 
-/// One thread advances the queue of a graph.
-struct QueueTurn {
-  env::Mutex mutex;
-};
-
 /// What becomes of a request that the queue does not merge.
 struct Outcome {
   enum class Kind : std::uint8_t { kStays, kLeaves, kReferred, kSentBack };
 
   Kind kind = Kind::kStays;
   std::string reason = {};
+  /// It becomes a comment, unless it is empty.
   std::string message = {};
 };
 
@@ -49,21 +47,12 @@ std::string reason_of(const Error& error) {
   return reason != nullptr ? *reason : std::string(name_of(error.code()));
 }
 
-/// Whether the same merge would fail again, so that it must not block the requests behind it.
+/// Whether the same merge would fail again. Otherwise the queue repeats it at its next advance.
 bool is_lasting(const Error& error) {
   using enum ErrorCode;
-  constexpr ErrorCode kLasting[] = {precondition_failed,
-                                    schema_conflict,
-                                    unsupported,
-                                    history_reclaimed,
-                                    stale_fence,
-                                    resource_limit,
-                                    constraint_violation,
-                                    type_error,
-                                    bad_request,
-                                    not_found,
-                                    denied};
-  return std::ranges::count(kLasting, error.code()) > 0;
+  constexpr ErrorCode kPassing[] = {read_set_changed, fenced,   no_space,
+                                    read_only,        io_error, permission};
+  return error.kind() != ErrorKind::kUnavailable && std::ranges::count(kPassing, error.code()) == 0;
 }
 
 class MergeQueue {
@@ -106,7 +95,8 @@ class MergeQueue {
     return key ? domain::take_ordered(rest) : 0;
   }
 
-  /// Whoever submits a request afterwards advances the queue again.
+  /// Whoever submits a request afterwards advances the queue again. An error of one request is
+  /// stored with that request. It fails only if the graph cannot store that either.
   Status run() {
     BRAID_ASSIGN(auto root, core_.root());
     BRAID_ASSIGN(const auto changed, requeues(*root));
@@ -114,12 +104,20 @@ class MergeQueue {
     BRAID_ASSIGN(
         const std::uint64_t last,
         domain::read_request_number(engine::review_entries(*root), domain::kLastRequestKey));
+    Status status = Unit{};
     for (std::uint64_t from = 1;;) {
+      QueueTurn turn(core_.slot<QueueTurns>());
       BRAID_ASSIGN(root, core_.root());
       BRAID_ASSIGN(const std::uint64_t number, first_waiting(*root, from));
-      if (number == 0 || number > last) return Unit{};
-      BRAID_ASSIGN(const bool is_merged, decide(*root, number));
-      from = is_merged ? number : number + 1;  // its source may be a home branch
+      if (number == 0 || number > last) return status;
+      from = number + 1;
+      if (!turn.claim(number)) continue;
+      turn_ = &turn;
+      const Result<bool> is_merged = decide(*root, number);
+      turn_ = nullptr;
+      // Its source may be a home branch, or it was submitted again while others passed it by.
+      if (is_merged && (*is_merged || turn.is_overtaken())) from = number;
+      if (!is_merged && !postpone(number, is_merged.error()) && status) status = is_merged.error();
     }
   }
 
@@ -131,6 +129,17 @@ class MergeQueue {
     // The request or its item has changed meanwhile, so it stays in the queue.
     return done || done.error().code() == ErrorCode::precondition_failed ? Status(Unit{})
                                                                          : done.error();
+  }
+
+  /// Leaves the request in the queue, with the code of the error as its reason.
+  Status postpone(std::uint64_t number, const Error& error) const {
+    if (request_.number != number) return error;
+    const std::string reason(name_of(error.code()));
+    if (request_.queue == QueueState::kWaiting && request_.queue_reason == reason) return Unit{};
+    return commit({operation(
+        "postpone", columnar::make_fields({{"commit", domain::commit_argument(request_.submitted)},
+                                           {"reason", reason},
+                                           {"text", ""}}))});
   }
 
   Result<bool> decide(const manifest::Root& root, std::uint64_t number) {
@@ -154,8 +163,10 @@ class MergeQueue {
     if (!merged && !is_lasting(merged.error())) return merged.error();
     if (!merged) {
       const std::string reason = reason_of(merged.error());
-      outcome_ = {reason == "touched" ? Outcome::Kind::kSentBack : Outcome::Kind::kReferred, reason,
-                  merged.error().message()};
+      outcome_ = {reason == "touched" ? Outcome::Kind::kSentBack : Outcome::Kind::kReferred,
+                  reason};
+      // Any other message may quote a row that the request's readers cannot see.
+      if (reason == "touched") outcome_.message = merged.error().message();
     }
     BRAID_TRY(carry_out(root));
     return false;
@@ -187,18 +198,34 @@ class MergeQueue {
     return commit(operations);
   }
 
+  /// Work that has touched the target's changes stays stale, even if an update hides that.
+  Status add_objection(const manifest::Root& root, Value::Object& fields) const {
+    if (outcome_.kind != Outcome::Kind::kSentBack || outcome_.reason != "touched") return Unit{};
+    BRAID_ASSIGN(Value subjects,
+                 merge::subjects_argument(core_.store(), root, *root.branch(request_.source_branch),
+                                          *root.branch(request_.target_branch),
+                                          domain::Objection::kTouched));
+    columnar::append_field(fields, domain::kSubjectsArgument, std::move(subjects));
+    return Unit{};
+  }
+
   /// The request of the last attempt stays open for a person.
   Status carry_out(const manifest::Root& root) {
     if (outcome_.kind == Outcome::Kind::kStays) return Unit{};
     if (outcome_.kind == Outcome::Kind::kLeaves) return commit({operation("dequeue")});
     Value::Object fields = columnar::make_fields(
         {{"commit", domain::commit_argument(request_.submitted)}, {"reason", outcome_.reason}});
-    if (outcome_.kind == Outcome::Kind::kReferred || (request_.item && !may_repeat_))
+    const bool is_referred = outcome_.kind == Outcome::Kind::kReferred;
+    if (is_referred || (request_.item && !may_repeat_)) {
+      columnar::append_field(fields, "text", is_referred ? outcome_.message : std::string());
+      BRAID_TRY(add_objection(root, fields));
       return commit({operation("refer", std::move(fields))});
+    }
     columnar::append_field(fields, "text",
                            outcome_.message + "; do the work again on the present target");
     columnar::append_field(fields, "base", domain::commit_argument(request_.base));
     columnar::append_field(fields, "closes", may_repeat_);
+    BRAID_TRY(add_objection(root, fields));
     std::vector operations{operation("send_back", std::move(fields))};
     if (const auto& item = request_.item) {
       BRAID_ASSIGN(const write::Gateway gateway, core_.enter(write::Method::review, options_));
@@ -233,7 +260,7 @@ class MergeQueue {
   }
 
   merge::MergePlan refuse(Outcome::Kind kind, const Blocker& blocker = {}) {
-    outcome_ = {kind, blocker.reason, blocker.message};
+    outcome_ = {kind, blocker.reason, kind == Outcome::Kind::kSentBack ? blocker.message : ""};
     return {};
   }
 
@@ -270,7 +297,9 @@ class MergeQueue {
                     {"touched", "the work edits a value that the target has changed since", {}});
     if (!present.request.checks.empty()) context.lock->release();  // they may be slow
     Readiness found;
-    BRAID_TRY(assess_plan(permit_, core_, target, present, made, /*warns=*/false, found));
+    BRAID_TRY(turn_->while_querying([&] {
+      return assess_plan(permit_, core_, target, present, made, /*warns=*/false, found);
+    }));
     if (!found.blockers.empty() || !made.commit) {
       const Blocker& first = found.blockers.front();
       const bool has_error = std::ranges::any_of(
@@ -282,29 +311,44 @@ class MergeQueue {
     if (present.request.needs_approval && !is_approved)
       return refuse(kReferred, {"doubtful", {}, {}});
     BRAID_ASSIGN(const std::string allowed_by,
-                 is_approved
-                     ? std::string(kApprovals)
-                     : passed_condition(store, target, *present.protection, *made.commit, context));
-    if (allowed_by.empty()) return refuse(kReferred, {"approvals", {}, {}});
-    BRAID_TRY(add_merge_operations(target, present, allowed_by, *made.commit));
+                 is_approved ? std::string(kApprovals)
+                             : passed_condition(store, target, present, *made.commit, context));
+    if (allowed_by.empty()) return merge::MergePlan();
+    BRAID_TRY(add_merge_operations(store, target, present, allowed_by, *made.commit));
     return made;
   }
 
-  /// The name of the first, or nothing.
+  /// The name of the first. If there is none, it has set `outcome_`.
   Result<std::string> passed_condition(const history::Store& store,
                                        const history::CommitView& target,
-                                       const Protection& protection, merge::PlannedCommit& planned,
-                                       const merge::PlanContext& context) const {
-    for (const Check& condition : protection.conditions) {
+                                       const engine::PresentRequest& present,
+                                       merge::PlannedCommit& planned,
+                                       const merge::PlanContext& context) {
+    BRAID_ASSIGN(const auto objection,
+                 merge::standing_objection(store, *target.root, present.request));
+    outcome_ = {Outcome::Kind::kReferred, objection ? domain::reason_of(*objection) : "approvals"};
+    if (objection) return std::string();
+    for (const Check& condition : present.protection->conditions) {
       if (condition.name == kAdditions) {
-        BRAID_ASSIGN(const bool passes, merge::only_adds(store, target, planned));
+        BRAID_ASSIGN(const bool adds, merge::only_adds(store, target, planned));
+        BRAID_ASSIGN(const bool passes,
+                     adds ? keeps_source_settings(store, target, planned) : Result<bool>(false));
         if (passes) return condition.name;
         continue;
       }
       context.lock->release();
-      BRAID_ASSIGN(const engine::CheckRun ran,
-                   engine::run_checks(core_, nullptr, target, planned, {&condition, 1}, false));
+      const auto query = [&] {
+        return run_on_request(core_, nullptr, target, present.request, planned, {&condition, 1},
+                              /*warns=*/false);
+      };
+      BRAID_ASSIGN(const engine::CheckRun ran, turn_->while_querying(query));
       if (ran.results.front().passed()) return condition.name;
+      // The message of the error may quote a row that the request's readers cannot see.
+      if (const auto& error = ran.results.front().error) {
+        outcome_.reason = kFailedCondition;
+        outcome_.message = fmt::format("the condition \"{}\" could not run: {}", condition.name,
+                                       name_of(error->code()));
+      }
     }
     return std::string();
   }
@@ -314,6 +358,7 @@ class MergeQueue {
   engine::GraphCore& core_;
   WriteOptions options_;
   // The request that is being decided, and the position at which it was written.
+  QueueTurn* turn_ = nullptr;
   domain::StoredRequest request_;
   Position seen_;
   bool is_cancelled_ = false;
@@ -333,7 +378,6 @@ Status advance_queue(const Graph& graph) {
     if (changed.empty() && first == 0) return Unit{};
     auto caller = std::make_shared<Caller>();
     if (permit.caller() != nullptr) caller->may_review = permit.caller()->may_review;
-    const env::Lock lock(core.slot<QueueTurn>().mutex);
     return MergeQueue(engine::Handles::graph(core.shared_from_this(), std::move(caller)), core)
         .run();
   });

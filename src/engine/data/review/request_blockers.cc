@@ -13,6 +13,7 @@
 #include "txn/domain/review/review_domain.h"
 #include "txn/domain/work/item_store.h"
 #include "txn/domain/work/work_requests.h"
+#include "txn/merge/brought_writes.h"
 #include "txn/merge/bulk_writer.h"
 #include "txn/revise/request_holds.h"
 
@@ -55,7 +56,45 @@ Blocker failed_check(const CheckResult& result) {
           "correct them on the source branch; \"<@request check>\" lists them"_refs};
 }
 
+/// The plan of a source that has only idle writes has no source commit, but it has their marks.
+bool has_nothing_to_merge(const merge::PlannedCommit& planned, const Request& request) {
+  return !planned.merge && (planned.marks.empty() || !request.commit);
+}
+
+/// A condition must have seen every objection. A person's decision lifts those to purposes.
+Status add_objection_arguments(const history::Store& store, const manifest::Root& root,
+                               const domain::StoredRequest& request, std::string_view allowed_by,
+                               Value::Object& arguments) {
+  if (!allowed_by.empty() && allowed_by != kApprovals) {
+    BRAID_ASSIGN(const std::uint64_t count, domain::objection_count(engine::review_entries(root)));
+    columnar::append_field(arguments, domain::kObjectionsArgument, count);
+    return Unit{};
+  }
+  const bool has_approval = std::ranges::any_of(request.reviews, [](const Review& each) {
+    return each.counts && each.verdict == Verdict::kApprove;
+  });
+  BRAID_ASSIGN(std::string keys, merge::lifted_purposes(store, root, request, has_approval));
+  if (!keys.empty())
+    columnar::append_field(arguments, domain::kLiftedArgument, Blob{std::move(keys)});
+  return Unit{};
+}
+
 }  // namespace
+
+Result<engine::CheckRun> run_on_request(engine::GraphCore& core,
+                                        const engine::CallerPointer& caller,
+                                        const history::CommitView& target,
+                                        const domain::StoredRequest& request,
+                                        merge::PlannedCommit& planned,
+                                        std::span<const Check> checks, bool warns) {
+  if (planned.merge) return engine::run_checks(core, caller, target, planned, checks, warns);
+  // The queries see a merge of the source's head, which the target has already.
+  const manifest::Branch& source = *target.root->branch(request.source_branch);
+  planned.merge = commit::MergeSource{source, source.head, {}};
+  Result<engine::CheckRun> run = engine::run_checks(core, caller, target, planned, checks, warns);
+  planned.merge.reset();
+  return run;
+}
 
 Result<std::vector<Blocker>> blockers_before_plan(const history::Store& store,
                                                   const manifest::Root& root,
@@ -87,13 +126,13 @@ Result<bool> assess_plan(const engine::Permit& permit, engine::GraphCore& core,
          std::ranges::any_of(plan.result.conflicts, &MergeConflict::can_join)
              ? "run \"<@branch join>\" on the source to keep the rows of both sides"_refs
              : kMergeTargetFirst});
-  } else if (!plan.commit->merge) {
+  } else if (has_nothing_to_merge(*plan.commit, present.request)) {
     out.blockers.push_back({"no_changes", "the target already has every commit of the source",
                             "commit to the source, or close the request"});
   } else if (present.protection && !present.protection->checks.empty()) {
     BRAID_ASSIGN(engine::CheckRun run,
-                 engine::run_checks(core, permit.caller(), target, *plan.commit,
-                                    present.protection->checks, warns));
+                 run_on_request(core, permit.caller(), target, present.request, *plan.commit,
+                                present.protection->checks, warns));
     out.checks = std::move(run.results);
     for (const CheckResult& result : out.checks) {
       if (!result.passed()) out.blockers.push_back(failed_check(result));
@@ -115,19 +154,24 @@ Result<std::optional<std::uint64_t>> attempts_left(const manifest::Root& root,
   return std::optional(item->max_attempts - std::min(item->attempt, item->max_attempts));
 }
 
-Status add_merge_operations(const history::CommitView& target,
+Status add_merge_operations(const history::Store& store, const history::CommitView& target,
                             const engine::PresentRequest& present, std::string_view allowed_by,
                             merge::PlannedCommit& planned) {
   const domain::StoredRequest& request = present.request;
   std::string approvers;
   for (const Review& each : request.reviews) approvers += each.counts ? each.by.principal : "";
-  planned.operations.push_back(domain::request_operation(
-      "merge", request.number,
-      columnar::make_fields(
-          {{"checked", domain::commit_argument(history::info_of(target.branch).commit)},
-           {"protection", domain::protection_digest(present.protection)},
-           {"approvers", approvers},
-           {"allowed_by", std::string(allowed_by)}})));
+  Value::Object arguments = columnar::make_fields(
+      {{"checked", domain::commit_argument(history::info_of(target.branch).commit)},
+       {"protection", domain::protection_digest(present.protection)},
+       {"approvers", approvers},
+       {"allowed_by", std::string(allowed_by)}});
+  if (!planned.merge) {
+    columnar::append_field(arguments, "idle_head", domain::commit_argument(request.commit));
+    columnar::append_field(arguments, "idle_base", domain::commit_argument(request.base));
+  }
+  BRAID_TRY(add_objection_arguments(store, *target.root, request, allowed_by, arguments));
+  planned.operations.push_back(
+      domain::request_operation("merge", request.number, std::move(arguments)));
   BRAID_ASSIGN(const auto attempts, attempts_left(*target.root, request));
   if (const auto& item = request.item; item && attempts)
     planned.operations.push_back(

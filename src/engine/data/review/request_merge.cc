@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_names.h"
+#include "base/util/error_reason.h"
 #include "base/util/references.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
@@ -17,6 +19,7 @@
 #include "txn/history/diff.h"
 #include "txn/revise/join.h"
 #include "txn/revise/merge_operation.h"
+#include "txn/write/rehearsal.h"
 
 namespace braid::review {
 namespace {
@@ -96,7 +99,7 @@ struct ApprovedMerge {
       BRAID_TRY(assess_plan(permit, core, target, present, plan, /*warns=*/false, found));
     }
     if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
-    BRAID_TRY(add_merge_operations(target, present, {}, *plan.commit));
+    BRAID_TRY(add_merge_operations(store, target, present, {}, *plan.commit));
     return plan;
   }
 };
@@ -229,13 +232,12 @@ class Assessor {
   engine::AssessedVersions versions_;
 };
 
-/// Keeps the value of one part of an assessment. Only damage and a cancellation are errors.
+/// Keeps the value of one part of an assessment. Only a cancellation is an error of the whole list.
 template <class Part>
 Status set_part(Result<Part> found, std::optional<Part>& part) {
   if (found) {
     part = *std::move(found);
-  } else if (found.error().kind() == ErrorKind::kCorrupt ||
-             found.error().code() == ErrorCode::cancelled) {
+  } else if (found.error().code() == ErrorCode::cancelled) {
     return found.error();
   }
   return Unit{};
@@ -250,6 +252,27 @@ void summarise(const Readiness& found, Assessment& out) {
   if (found.checks.empty()) return;
   const auto failed = std::ranges::find_if_not(found.checks, &CheckResult::passed);
   out.checks = (failed == found.checks.end() ? found.checks.front() : *failed).outcome();
+}
+
+/// If an error has kept the queue from deciding, that is what blocks the request.
+void name_queue_error(Assessment& out) {
+  const std::string& reason = out.request.queue_reason;
+  if (reason != kFailedCondition && name_of(base::error_code_named(reason)) != reason) return;
+  std::erase(out.blockers, "approvals");
+  if (std::ranges::count(out.blockers, reason) == 0)
+    out.blockers.insert(out.blockers.begin(), reason);
+}
+
+/// A merge of idle writes has no source commit, and so cannot delete its source in its own record.
+Status delete_idle_source(Graph& graph, const manifest::Root& now,
+                          const domain::StoredRequest& request, const CommitId& commit,
+                          const MergeOptions& options) {
+  if (now.branch(request.source_branch) == nullptr) return Unit{};
+  const auto deleted = graph.delete_branch(
+      request.source, {.actor = options.actor, .purpose = options.purpose, .resolved = commit});
+  if (deleted) return Unit{};
+  return base::after_commit("the request is merged, but its source branch was not deleted",
+                            deleted.error());
 }
 
 }  // namespace
@@ -285,12 +308,16 @@ Result<std::vector<Assessment>> assess(const Graph& graph, const ListOptions& op
       if (assessor.is_open()) {
         BRAID_TRY(set_part(assessor.size(), made.size));
         std::optional<Readiness> found;
-        BRAID_TRY(set_part(assessor.readiness({.warns = false}), found));
+        Result<Readiness> readiness = assessor.readiness({.warns = false});
+        if (!readiness && readiness.error().kind() == ErrorKind::kCorrupt)
+          made.blockers.emplace_back(name_of(readiness.error().code()));
+        BRAID_TRY(set_part(std::move(readiness), found));
         if (found) summarise(*found, made);
         if (found && !actor.empty())
           BRAID_TRY(set_part(assessor.needs_caller(actor, made.blockers), made.needs_caller));
       }
       made.request = assessor.take_request();
+      if (made.request.state == State::kOpen) name_queue_error(made);
       Signature& author = made.request.opened;
       const auto [name, is_new] = authors.try_emplace(author.principal);
       if (is_new) name->second = store.names.find(author.principal);
@@ -333,6 +360,10 @@ Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& co
     BRAID_ASSIGN(MergeResult result,
                  engine::run_merge(core, request.target, engine::MergeWork(land)));
     if (result.receipt) core.slot<engine::Assessments>().forget(number);
+    if (result.receipt && own.delete_source && !write::is_rehearsed(own)) {
+      BRAID_ASSIGN(const auto now, core.root());
+      BRAID_TRY(delete_idle_source(graph, *now, request, commit, options));
+    }
     return result;
   };
   return engine::then_advance(graph, permit.run({need::all_rows(), need::any_branch()}, work));

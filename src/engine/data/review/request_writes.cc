@@ -11,6 +11,7 @@
 #include "engine/data/review/approvers.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/history/branches.h"
+#include "txn/merge/brought_writes.h"
 #include "txn/revise/merge_operation.h"
 #include "txn/write/branch_operation.h"
 #include "txn/write/rehearsal.h"
@@ -65,6 +66,21 @@ struct RequestWrite {
     arguments.names.insert(arguments.names.end(), {"head", "base"});
     arguments.values.push_back(domain::commit_argument(present.request.commit));
     arguments.values.push_back(domain::commit_argument(present.request.base));
+    return Unit{};
+  }
+
+  /// Adds what the request brings, which the queue then merges only with an approval. It follows
+  /// add_base(), which finds the request open.
+  Status add_objection(Value::Object& arguments, domain::Objection objection) const {
+    const history::Store store = history::with_budget(core.store(), permit.caller().get());
+    if (objection == domain::Objection::kClosed &&
+        request.opened.principal ==
+            store.names.principal_of(store.graph, (*permit.options(options)).actor))
+      return Unit{};
+    BRAID_ASSIGN(Value subjects,
+                 merge::subjects_argument(store, root, *root.branch(request.source_branch),
+                                          *root.branch(request.target_branch), objection));
+    columnar::append_field(arguments, domain::kSubjectsArgument, std::move(subjects));
     return Unit{};
   }
 
@@ -238,6 +254,8 @@ Result<ReviewReceipt> give_verdict(Graph& graph, std::uint64_t number, Verdict v
             {{"request", number}, {"commit", commit.to_string()}, {"text", std::string(text)}}),
         [&](Value::Object& arguments) -> Status {
           BRAID_TRY(to.add_base(arguments, commit, base));
+          if (verdict == Verdict::kReject)
+            return to.add_objection(arguments, domain::Objection::kRejected);
           return verdict == Verdict::kApprove ? to.add_approver(arguments) : Status(Unit{});
         });
   };
@@ -251,6 +269,7 @@ Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptio
     if (!is_writer) BRAID_TRY(to.permit.check(to.on_target(Action::kBranchReview)));
     const auto complete = [&](Value::Object& arguments) -> Status {
       BRAID_TRY(to.add_base(arguments));
+      BRAID_TRY(to.add_objection(arguments, domain::Objection::kClosed));
       return to.keep_source();
     };
     auto closed = to.submit("close", columnar::make_fields({{"request", number}}), complete);

@@ -138,9 +138,11 @@ Status run_show(Call& call) {
   if (is_open || page.request.ended) {
     auto changes = review::changes(graph, page.request);
     // The commits of a deleted branch are gone, or belong to no branch that the caller may read.
+    // An error that the queue has met too is shown as its reason.
     if (changes) {
       page.changes = *std::move(changes);
     } else if (changes.error().code() != ErrorCode::history_reclaimed &&
+               name_of(changes.error().code()) != page.request.queue_reason &&
                (is_open || changes.error().code() != ErrorCode::denied)) {
       return changes.error();
     }

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/value/fields.h"
@@ -15,6 +16,7 @@
 #include "txn/domain/arguments.h"
 #include "txn/domain/entry_buffer.h"
 #include "txn/domain/ordered_set.h"
+#include "txn/domain/review/objections.h"
 #include "txn/domain/review/request_targets.h"
 #include "txn/domain/review/review_rules.h"
 
@@ -46,7 +48,7 @@ class ReviewDecider {
   Result<Value::Object> dispatch() {
     if (operation_.scope != kRequestScope) return change_protection();
     const std::string& name = operation_.operation;
-    emits_event_ = name != "home" && name != "requeue" && name != "dequeue" && name != "doubt";
+    emits_event_ = !base::is_one_of(name, {"home", "requeue", "dequeue", "doubt", "postpone"});
     if (name != "home" && name != "requeue") return change_request();
     BRAID_ASSIGN(const manifest::Branch* const branch, branch_named("branch"));
     if (name == "home") entries_.put(home_key(branch->incarnation), {});
@@ -130,6 +132,8 @@ class ReviewDecider {
     if (name == "hold") BRAID_TRY(hold());
     if (name == "refer" || name == "send_back") BRAID_TRY(leave_queue(name == "send_back"));
     if (name == "dequeue") BRAID_TRY(dequeue());
+    if (name == "postpone") BRAID_TRY(postpone());
+    BRAID_TRY(decide_objections(operation_, stored_, by_.principal, view_, entries_));
     if (name == "submit" || name == "open") BRAID_TRY(link_item());
     if (protection && !protection->conditions.empty() &&
         (name == "open" || name == "submit" || name == "approve" || name == "withdraw"))
@@ -196,8 +200,20 @@ class ReviewDecider {
 
   Status dequeue() {
     BRAID_TRY(check_unchanged());
-    if (stored_.queue == review::QueueState::kWaiting) stored_.queue = review::QueueState::kNone;
+    if (stored_.queue == review::QueueState::kWaiting) {
+      stored_.queue = review::QueueState::kNone;
+      stored_.queue_reason.clear();
+    }
     return queue_.erase(queue_key(stored_.number));
+  }
+
+  /// The request stays in the queue, and shows the error that has kept it there.
+  Status postpone() {
+    BRAID_TRY(check_unchanged());
+    stored_.queue = review::QueueState::kWaiting;
+    stored_.queue_reason = argument("reason");
+    stored_.submitted = commit_named("commit");
+    return Unit{};
   }
 
   /// With the argument `closes`, the request's item runs again in the same record.
@@ -209,9 +225,9 @@ class ReviewDecider {
       request->queue_reason = argument("reason");
       request->submitted = commit_named("commit");
     }
-    if (!is_sent_back) return Unit{};
-    BRAID_TRY(add_comment(review::Verdict::kNone));
-    if (!argument<bool>("closes")) return Unit{};
+    if (!argument("text").empty() && stored_.comment_count < review::kCommentsMax)
+      BRAID_TRY(add_comment(review::Verdict::kNone));
+    if (!is_sent_back || !argument<bool>("closes")) return Unit{};
     present_.comment_count = stored_.comment_count;
     present_.base = commit_named("base");
     present_.item.reset();
@@ -375,13 +391,20 @@ class ReviewDecider {
   }
 
   // The source and the base are taken from the record itself, so only what was approved is merged.
+  // A merge of idle writes has neither, and names them in its arguments.
   Status merge(const std::optional<review::Protection>& protection) {
     const auto& merged = facts_.merge;
-    if (!merged || !merged->fork.head || facts_.branch != stored_.target_branch)
+    std::optional<CommitId> source;
+    if (merged) {
+      if (merged->fork.head) source = merged->fork.head->id;
+      if (merged->base) present_.base = merged->base->id;
+    } else if (columnar::find_field(operation_.arguments, "idle_head") != nullptr) {
+      source = commit_named("idle_head");
+      present_.base = commit_named("idle_base");
+    }
+    if (!source || facts_.branch != stored_.target_branch)
       return Error(ErrorCode::bad_request, "the commit is not the merge of this request");
-    if (const auto blocker = state_blocker(present_, merged->fork.head->id))
-      return refusal_of(present_, *blocker);
-    if (merged->base) present_.base = merged->base->id;
+    if (const auto blocker = state_blocker(present_, source)) return refusal_of(present_, *blocker);
     count_reviews(present_);
     // Only the engine can tell who may approve. The comments keep the other approvals.
     std::erase_if(present_.reviews, [this](const review::Review& each) {
@@ -427,9 +450,21 @@ class ReviewHandler final : public commit::DomainHandler {
   std::string_view name() const override { return commit::kReviewDomain; }
   commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
 
+  Status validate(const DomainRequest& request) const override {
+    DomainRequest required = request;
+    Value::Object& arguments = required.arguments;
+    while (!arguments.names.empty() &&
+           base::is_one_of(arguments.names.back(), {kSubjectsArgument, kObjectionsArgument,
+                                                    kLiftedArgument, "idle_head", "idle_base"})) {
+      arguments.names.pop_back();
+      arguments.values.pop_back();
+    }
+    return validate_required(required);
+  }
+
   // The engine appends `head`, `base` and `identity` later, because they do not
   // identify a retry.
-  Status validate(const DomainRequest& request) const override {
+  static Status validate_required(const DomainRequest& request) {
     using enum Parameter::Type;
     const auto text = [](std::string_view called, std::size_t limit = review::kTextBytesMax) {
       return Parameter{called, kText, limit};
@@ -468,8 +503,8 @@ class ReviewHandler final : public commit::DomainHandler {
     if (what == "hold" || what == "doubt") return check_arguments(request, {number});
     const Parameter seen{"seen", kCount};
     if (what == "dequeue") return check_arguments(request, {number, seen});
-    if (what == "refer")
-      return check_arguments(request, {number, seen, text("commit"), text("reason")});
+    if (what == "refer" || what == "postpone")
+      return check_arguments(request, {number, seen, text("commit"), text("reason"), text("text")});
     if (what == "send_back")
       return check_arguments(request, {number,
                                        seen,
