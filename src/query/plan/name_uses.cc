@@ -14,10 +14,11 @@ namespace {
 /// What a value has of the graph. A list counts as its elements.
 struct GraphContent {
   using Pointer = std::shared_ptr<const GraphContent>;
-  enum class Kind : std::uint8_t { row, labels, keys, map };
+  enum class Kind : std::uint8_t { row, labels, keys, map, texts };
 
   Kind kind = Kind::row;
   bool of_edge = false;
+  /// Those that the row is known to have. Of Kind::texts, the strings of a literal.
   std::vector<std::string> labels = {};
   std::map<std::string, Pointer> members = {};
   /// NameReads::may_be_of_edge.
@@ -100,9 +101,9 @@ class NameCollector {
   /// For the operators that pass values on in new slots.
   bool bind(const Operator& op) {
     if (const auto* const project = as<Project>(op)) {
-      for (const Binding& each : project->bindings) slots_[each.slot] = read(each.value);
+      for (const Binding& each : project->bindings) slots_[each.slot] = read_bound(each.value);
     } else if (const auto* const unwind = as<Unwind>(op)) {
-      slots_[unwind->list.slot] = read(unwind->list.value);
+      slots_[unwind->list.slot] = read_bound(unwind->list.value);
     } else if (const auto* const groups = as<Aggregate>(op)) {
       for (const Binding& each : groups->keys) slots_[each.slot] = read(each.value);
       for (const Aggregate::Call& each : groups->calls) {
@@ -210,6 +211,12 @@ class NameCollector {
     }
   }
 
+  /// For the value of a variable, which may be a name that a later test uses.
+  Content read_bound(const Expression& value) {
+    std::vector<std::string> texts = texts_in_literal(value);
+    return texts.empty() ? read(value) : GraphContent::of(Part::texts, false, std::move(texts));
+  }
+
   Content read(const Expression& value) {
     if (value.kind == Kind::slot) return slots_[value.slot];
     const SourceSpan outer = std::exchange(span_, value.span.length > 0 ? value.span : span_);
@@ -218,7 +225,7 @@ class NameCollector {
     std::vector<Content> operands;
     operands.reserve(value.operands.size());
     for (const Expression& operand : value.operands) {
-      operands.push_back(read(operand));
+      operands.push_back(binds && operands.empty() ? read_bound(operand) : read(operand));
       if (binds && operands.size() == 1) slots_[value.slot] = operands[0];
     }
     if (value.relation != nullptr) walk(*value.relation);
@@ -236,7 +243,10 @@ class NameCollector {
     for (const std::size_t side : {0U, 1U}) {
       const Content& names = operands[side];
       if (names == nullptr || (names->kind != Part::labels && names->kind != Part::keys)) continue;
-      for (std::string& text : texts_in_literal(test.operands[1 - side])) {
+      const Content& other = operands[1 - side];
+      const bool is_bound = other != nullptr && other->kind == Part::texts;
+      for (std::string& text :
+           is_bound ? std::vector(other->labels) : texts_in_literal(test.operands[1 - side])) {
         NameReads& known = add({names->kind == Part::keys, names->of_edge, std::move(text)});
         known.expressions.insert(&test);
         known.owners.insert(names->labels);
@@ -413,8 +423,7 @@ bool NameUses::tests_alike(const RowName& name, const RowName& other) const {
   const auto in_value = [&](const Expression& value) {
     using Kind = Expression::Kind;
     if (value.kind >= Kind::all_of && value.kind <= Kind::coalesce) among(value.operands);
-    if (value.kind != Kind::in_list) return;
-    const std::vector<std::string> listed = texts_in_literal(value.operands[1]);
+    const std::vector<std::string> listed = texts_in_literal(value);
     are_alike = are_alike || (std::ranges::count(listed, name.text) > 0 &&
                               std::ranges::count(listed, other.text) > 0);
   };

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/misspelling.h"
 #include "base/util/quoting.h"
 #include "query/datum/kernel.h"
@@ -83,19 +84,14 @@ Status add_similar_names(const ReadContext& graph, const RowName& name, const Na
   return Unit{};
 }
 
-/// Empty if the name itself is declared or in use.
-Result<std::vector<std::string>> names_meant_by(const ReadContext& graph, const RowName& name,
-                                                const NameReads& reads) {
-  std::vector<RowName> readings{name};
-  if (reads.may_be_of_edge) readings.push_back({name.is_property, true, name.text});
-  std::vector<std::string> meant;
+/// Whether the name is declared or in use, in one of its readings.
+Result<bool> is_known_name(const ReadContext& graph, std::span<const RowName> readings) {
   for (const RowName& each : readings) {
-    if (is_declared_name(graph.source.image.schema(), each)) return meant;
+    if (is_declared_name(graph.source.image.schema(), each)) return true;
     BRAID_ASSIGN(const bool is_used, is_name_in_use(graph, each));
-    if (is_used) return meant;
+    if (is_used) return true;
   }
-  for (const RowName& each : readings) BRAID_TRY(add_similar_names(graph, each, reads, meant));
-  return meant;
+  return false;
 }
 
 /// A statement that declares the name, and restricts no row.
@@ -160,13 +156,32 @@ Status refuse_misspelt_names(const algebra::Statement& statement,
   for (const auto& [name, reads] : uses.reads()) {
     BRAID_TRY(graph.budget.poll());
     if (!algebra::lack_matters(statement, name, reads)) continue;
-    BRAID_ASSIGN(const std::vector<std::string> similar, names_meant_by(graph, name, reads));
+    std::vector<RowName> readings{name};
+    if (reads.may_be_of_edge) readings.push_back({name.is_property, true, name.text});
+    BRAID_ASSIGN(const bool is_known, is_known_name(graph, readings));
+    if (is_known) continue;
+    std::vector<std::string> similar;
+    for (const RowName& each : readings) BRAID_TRY(add_similar_names(graph, each, reads, similar));
     if (similar.empty() || uses.may_write(name, parameters)) continue;
     bool is_told_apart = false;
     for (const std::string& text : similar)
       is_told_apart |= uses.tests_alike(name, {name.is_property, name.of_edge, text});
     if (is_told_apart) continue;
     return misspelt_name_error(name, reads, base::misspelt_name(name.text, similar).value_or(""));
+  }
+  return Unit{};
+}
+
+Status refuse_misspelt_name(std::span<const RowName> readings, const ReadContext& graph) {
+  BRAID_ASSIGN(const bool is_known, is_known_name(graph, readings));
+  if (is_known) return Unit{};
+  NameReads of_any_row;
+  of_any_row.owners.emplace();
+  for (const RowName& name : readings) {
+    std::vector<std::string> similar;
+    BRAID_TRY(add_similar_names(graph, name, of_any_row, similar));
+    if (const auto meant = base::misspelt_name(name.text, similar))
+      return misspelt_name_error(name, of_any_row, *meant);
   }
   return Unit{};
 }

@@ -8,6 +8,7 @@
 
 #include <span>
 
+#include "query/plan/name_uses.h"
 #include "query/plan/relation.h"
 #include "query/runtime/context.h"
 
@@ -19,8 +20,12 @@ namespace braid::runtime {
 Status refuse_misspelt_names(const algebra::Statement& statement,
                              std::span<const datum::Datum> parameters, const ReadContext& graph);
 
-/// The same for a read whose lack of rows permits something. It also fails for a comparison that
-/// can never match. With `may_run`, it runs the statement if the stored values do not tell.
+/// The same for one name whose lack matters, and which may be any of these.
+Status refuse_misspelt_name(std::span<const algebra::RowName> readings, const ReadContext& graph);
+
+/// refuse_misspelt_names() for a read whose lack of rows permits something. It also fails for a
+/// comparison that can never match. With `may_run`, it runs the statement if the stored values do
+/// not tell.
 Status refuse_unmeant_conditions(const algebra::Statement& statement, const Source& source,
                                  Request request, bool may_run);
 

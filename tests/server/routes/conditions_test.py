@@ -85,6 +85,8 @@ class Names(Schemaless):
                 "none(l IN labels(p) WHERE l = 'Activ')", "NOT (p)-[:KNOWS|Likes]-()",
                 "NOT EXISTS { (p)--(:Persn) }", "COUNT { (p)-[:Knwos]-() } = 0",
                 "NOT EXISTS { (p)-[k]-() WHERE k.snice > 0 }", "apoc.node.degree(p, 'Knwos') = 0",
+                "apoc.coll.intersection(labels(p), ['Activ']) = []",
+                "none(l IN ['Activ', 'Admin'] WHERE l IN labels(p))",
                 "size([(p)-[:Knwos*1..2]-(q) | q]) < 1", "NOT (p)--({nmae: 'Ann'})"]:
             self.refused("misspelling", f"MATCH (p:Person) WHERE {test} DETACH DELETE p")
 
@@ -114,6 +116,15 @@ class Names(Schemaless):
                 "CALL apoc.cypher.doIt('MATCH (p:Person) WHERE p.emial IS NULL DETACH DELETE p', "
                 "{}) YIELD value RETURN value"]:
             self.refused("misspelling", text)
+
+    def test_a_transaction_judges_by_its_own_rows_too(self):
+        self.serve_rows("CREATE (:Note)")
+        begun = self.post("transactions", {}, token="token-admin")
+        answers = [self.request("POST", f"transactions/{begun['id']}/run",
+                                {"query": text, "lang": "cypher"}, token="token-admin")
+                   for text in (PEOPLE, "MATCH (p:Person) WHERE p.emial IS NULL DETACH DELETE p")]
+        self.assertEqual(answers[0].status, 200)
+        self.assertIn(b"misspelling", answers[1].body)
 
     def test_names_that_are_meant_are_accepted(self):
         self.serve_rows(PEOPLE)
@@ -162,8 +173,8 @@ class Names(Schemaless):
                 self.values("MATCH (p:Person) RETURN count(*)", branch=self.changed(text)), [0])
 
     def test_a_refusal_tells_nothing_of_hidden_rows(self):
-        self.serve_rows("CREATE (:Doc {open: true, title: 'a'}), (:Doc:Secret {code: 1, titel: 'b'})",
-                   POLICY)
+        self.serve_rows(
+            "CREATE (:Doc {open: true, title: 'a'}), (:Doc:Secret {code: 1, titel: 'b'})", POLICY)
         for test in ["d.cdoe IS NULL", "NOT d:Secrte"]:
             self.ask("mutate", actor="agent", query=f"MATCH (d:Doc) WHERE {test} SET d.seen = 1")
         for name in ["titel", "tilte"]:
@@ -216,6 +227,17 @@ class Comparisons:
             "MATCH (o:Order {id: 1}) RETURN nullIf('2026-03-01', o.day) IS :: STRING, "
             "apoc.coll.subtract(['2026-01-31', '2026-03-01'], [o.day])[0] IS :: STRING NOT NULL"),
             [True, True])
+
+    def test_a_sparql_update_is_refused_for_the_absence_of_a_misspelt_name(self):
+        text = "DELETE {{ ?o braid:score ?s }} WHERE {{ ?o braid:score ?s . {} }}"
+        for test in ["FILTER NOT EXISTS { ?o braid:emial ?x }", "MINUS { ?o a braid:Ordre }",
+                     "OPTIONAL { ?o braid:emial ?x } FILTER(!BOUND(?x))"]:
+            self.refused("misspelling", text.format(test))
+        for test, kept in [("FILTER NOT EXISTS { ?o braid:email ?x }", 1),
+                           ("FILTER EXISTS { ?o braid:emails ?x }", 1),
+                           ("FILTER NOT EXISTS { ?o braid:paid ?x }", 0)]:
+            branch = self.changed(text.format(test))
+            self.assertEqual(self.values("MATCH (o) RETURN count(o.score)", branch=branch), [kept])
 
     def test_one_possible_match_is_enough(self):
         given = {"who": "b@example.org", "two": 2, "none": "none"}

@@ -8,6 +8,7 @@
 #include "engine/core/request_vectors.h"
 #include "engine/statements/cross_modal/open_transaction.h"
 #include "engine/statements/front_end.h"
+#include "engine/statements/rdf/misspelt_terms.h"
 #include "engine/statements/rdf/rdf_access.h"
 #include "engine/statements/rdf/sparql_context.h"
 #include "engine/statements/request_digest.h"
@@ -175,11 +176,14 @@ write::WriteRequest sparql_write_request(GraphCore& core, const QueryText& query
     if (inputs == nullptr) inputs = std::make_shared<SparqlInputs>(*bindings, dataset);
     // Every run draws the same blank nodes and random numbers (T6).
     const std::uint64_t seed = core.env().random.u64();
-    return plan_rdf_write(core, options, vectors,
-                          [update, inputs, seed](rdf::QuadStore& store, datum::Budget& budget) {
-                            env::SeededRandom random(seed);
-                            return sparql::update(update, inputs->context(store, budget, random));
-                          });
+    auto plan =
+        plan_rdf_write(core, options, vectors,
+                       [update, inputs, seed](rdf::QuadStore& store, datum::Budget& budget) {
+                         env::SeededRandom random(seed);
+                         return sparql::update(update, inputs->context(store, budget, random));
+                       });
+    refuse_misspelt_terms(core, update, options, plan);
+    return plan;
   };
   return request;
 }
