@@ -2,6 +2,7 @@
 #include "engine/operations/embedding_environment.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -11,6 +12,7 @@
 #include "base/util/ascii.h"
 #include "engine/operations/words.h"
 #include "storage/search/embedding/client.h"
+#include "storage/search/embedding/prefixes.h"
 
 namespace braid::ops {
 namespace {
@@ -33,12 +35,25 @@ void read_embedding_number(std::string_view field, std::uint32_t& number) {
       std::min<std::uint64_t>(count_of(text).value_or(UINT32_MAX), UINT32_MAX));
 }
 
+/// A prefix usually ends with a space, which stays. An empty one overrides that of a known model.
+std::string prefixed_embedding_model() {
+  auto model = embedding::PrefixedModel::parse(embedding_setting("model"));
+  constexpr std::array<std::string_view, 2> kFields{"document_prefix", "query_prefix"};
+  for (std::size_t role = 0; role < kFields.size(); ++role) {
+    const auto prefix = env::environment_variable(embedding_variable(kFields[role]));
+    if (!prefix) continue;
+    if (!model.prefixes) model.prefixes.emplace();
+    model.prefixes->at(role) = *prefix;
+  }
+  return model.text();
+}
+
 }  // namespace
 
 Result<std::shared_ptr<const EmbeddingOptions>> embedding_from_environment() {
   EmbeddingOptions settings{.url = embedding_setting("url")};
   if (settings.url.empty()) return std::shared_ptr<const EmbeddingOptions>();
-  settings.model = embedding_setting("model");
+  settings.model = prefixed_embedding_model();
   settings.api_key = embedding_setting("api_key");
   read_embedding_number("batch_size", settings.batch_size);
   read_embedding_number("timeout_ms", settings.timeout_ms);

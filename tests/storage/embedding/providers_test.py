@@ -71,6 +71,39 @@ class Providers(EndpointCase):
         self.refused("bad_request", "mutate -e", INSERT)
         self.assertEqual(len(self.requests), 2)
 
+    def test_geminis_second_model_gets_prefixes_in_place_of_a_task_type(self):
+        self.configure(url=f"{self.origin}/v1beta/models/gemini-embedding-2:embedContent")
+        self.answer = lambda _: (200, {"embeddings": [{"values": X}]})
+        self.load([doc("a", "x")])
+        self.json("search Doc --text y --vector-property v")
+        parts = [request["requests"][0] for request in self.requests]
+        self.assertEqual([(part["content"]["parts"], part.get("taskType")) for part in parts],
+                         [([{"text": "title: none | text: x"}], None),
+                          ([{"text": "task: search result | query: y"}], None)])
+
+    def sent_for(self, name):
+        """The texts of a write and of a search."""
+        self.load([doc(name, name)])
+        self.json("search Doc --text ? --vector-property v")
+        return [text for request in self.requests[-2:] for text in request["input"]]
+
+    def test_a_property_keeps_its_prefixes_until_all_vectors_are_computed_again(self):
+        self.configure(model="e5", document_prefix="passage: ", query_prefix="50%;\nquery: ")
+        self.assertEqual(self.sent_for("a"), ["passage: a", "50%;\nquery: ?"])
+        self.configure(document_prefix="text: ", query_prefix="")
+        self.assertEqual(self.sent_for("b"), ["passage: b", "50%;\nquery: ?"])
+        self.json("embed --all")
+        self.assertEqual(self.vectors(), {name: vector_of(f"text: {name}") for name in "ab"})
+        self.assertEqual(self.sent_for("c"), ["text: c", "?"])
+        self.assertEqual({request["model"] for request in self.requests}, {"e5"})
+
+    def test_vectors_that_were_stored_without_prefixes_get_no_neighbours_with_them(self):
+        self.configure(model="gemini-embedding-2")
+        self.create(SCHEMA.replace('"text")', '"text", recorded = "gemini-embedding-2")'), ())
+        self.assertEqual(self.sent_for("a"), ["a", "?"])
+        self.json("embed --all")
+        self.assertEqual(self.vectors(), {"a": vector_of("title: none | text: a")})
+
     def test_only_voyage_models_are_asked_not_to_truncate(self):
         for model, field in ("voyage-3.5", False), ("text-embedding-3-small", None):
             self.configure(model=model)

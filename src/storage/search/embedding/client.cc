@@ -9,6 +9,7 @@
 #include "base/util/error_reason.h"
 #include "base/util/utf8.h"
 #include "storage/schema/vector_models.h"
+#include "storage/search/embedding/prefixes.h"
 
 namespace braid::embedding {
 namespace {
@@ -97,10 +98,13 @@ Client::Client(const env::Env& env, EmbeddingOptions options)
       route_(route_of(options_.url)) {}
 
 std::string Client::default_model() const {
-  if (!options_.model.empty()) return options_.model;
+  PrefixedModel model = PrefixedModel::parse(options_.model);
   const Route configured = route_of(options_.url);
-  const std::string_view named = model_in(configured);
-  return std::string(named.empty() ? schema::kEndpointsModel : named);
+  if (model.name.empty()) model.name = model_in(configured);
+  if (model.name.empty()) model.name = schema::kEndpointsModel;
+  if (!model.prefixes) model.prefixes = known_prefixes(model.name);
+  if (model.prefixes == Prefixes()) model.prefixes.reset();
+  return model.text();
 }
 
 Route Client::route() const {

@@ -13,6 +13,7 @@
 #include "base/util/utf8.h"
 #include "base/value/base64.h"
 #include "base/value/value_text.h"
+#include "storage/search/embedding/prefixes.h"
 
 namespace braid::embedding {
 namespace {
@@ -25,7 +26,7 @@ constexpr std::string_view kGeminiModels = "models/";
 std::string optional_fields(const Provider& provider, const Inputs& inputs, const Wishes& wishes) {
   std::string fields;
   if (wishes.size) fields += fmt::format(R"(,"{}":{})", provider.size_field, inputs.dimensions);
-  if (wishes.role && !provider.role_field.empty()) {
+  if (wishes.role && !provider.role_field.empty() && !known_prefixes(inputs.model)) {
     fields += fmt::format(R"(,"{}":"{}")", provider.role_field,
                           provider.roles[static_cast<std::size_t>(inputs.role)]);
   }

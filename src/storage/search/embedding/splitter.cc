@@ -10,16 +10,17 @@
 #include "base/util/utf8.h"
 #include "storage/schema/vector_models.h"
 #include "storage/search/embedding/client.h"
+#include "storage/search/embedding/prefixes.h"
 
 namespace braid::embedding {
 
 class Client::Splitter {
  public:
-  Splitter(Client& client, const Job& job)
-      : client_(client),
-        job_(job),
-        model_(job.model.empty() ? client.options_.model : std::string(job.model)) {
-    if (model_ == schema::kEndpointsModel) model_.clear();
+  Splitter(Client& client, const Job& job) : client_(client), job_(job) {
+    const PrefixedModel model =
+        PrefixedModel::parse(job.model.empty() ? client.default_model() : std::string(job.model));
+    if (model.name != schema::kEndpointsModel) model_ = model.name;
+    if (model.prefixes) prefix_ = model.prefixes->at(static_cast<std::size_t>(job.role));
   }
 
   Status run() {
@@ -40,8 +41,9 @@ class Client::Splitter {
     constexpr std::size_t kBatchBytesMax = 300'000;
     length_max = std::min({length_max, items.size(), client_.limits(model_).batch_texts});
     std::size_t length = 1;
-    for (std::size_t bytes = job_.texts[items[0]].size(); length < length_max; ++length) {
-      bytes += job_.texts[items[length]].size();
+    std::size_t bytes = prefix_.size() + job_.texts[items[0]].size();
+    for (; length < length_max; ++length) {
+      bytes += prefix_.size() + job_.texts[items[length]].size();
       if (bytes > kBatchBytesMax) break;
     }
     return length;
@@ -60,7 +62,9 @@ class Client::Splitter {
   Status send(Items items, bool is_part) {
     const bool is_single = items.size() == 1;
     Batch batch{{}, model_, job_.dimensions, is_single || !is_part, job_.role};
-    for (const std::size_t item : items) batch.texts.push_back(job_.texts[item]);
+    std::vector<std::string> texts;
+    for (const std::size_t item : items) texts.push_back(prefix_ + std::string(job_.texts[item]));
+    batch.texts.assign(texts.begin(), texts.end());
     Reply reply = client_.request(batch, job_.poll);
     if (reply.vectors) {
       credible_refusals_ = kRefusalsPerSuccess;
@@ -119,6 +123,7 @@ class Client::Splitter {
   Client& client_;
   const Job& job_;
   std::string model_;
+  std::string prefix_;
   std::size_t refusals_ = 0;
   /// How many more texts may be refused for their size before the endpoint is probed.
   std::size_t credible_refusals_ = 0;
