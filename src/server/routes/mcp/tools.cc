@@ -18,6 +18,7 @@
 #include "formats/json/json.h"
 #include "server/pipeline/openapi.h"
 #include "server/routes/mcp/branch_access.h"
+#include "server/routes/mcp/large_integers.h"
 #include "server/routes/mcp/wording.h"
 #include "server/routes/routes.h"
 
@@ -152,6 +153,7 @@ Value tool_result(Answer answer, const Vocabulary& words) {
   const bool is_error = answer.status >= 400;
   Value body = is_error ? object({{"status", answer.status}, {"error", answer.body}})
                         : std::move(answer.body);
+  body = with_marked_integers(body);
   std::string printed = json::to_exact_text(body);
   if (printed.find(api::own_marker()) != std::string::npos) {
     body = reworded(body, words);
@@ -473,14 +475,15 @@ Value Tools::run_stored(const StoredTool& tool, const Value::Object& arguments) 
 }
 
 Result<Value> Tools::run(const std::string& name, const Value::Object& arguments) {
+  const Value::Object given = with_unmarked_integers(arguments);
   const BuiltInTool* const tool = find_tool(name);
   if (tool == nullptr) {
     for (const StoredTool& stored : stored_tools()) {
-      if (stored.name == name) return run_stored(stored, arguments);
+      if (stored.name == name) return run_stored(stored, given);
     }
   }
   const server::Route* const route = tool == nullptr || !offers(*tool) ? nullptr : route_of(*tool);
-  if (route != nullptr) return result_of(*tool, *route, arguments);
+  if (route != nullptr) return result_of(*tool, *route, given);
   return Error(ErrorCode::bad_request,
                fmt::format("unknown tool \"{}\"; tools/list names the tools", name));
 }
