@@ -23,6 +23,7 @@ std::span<const BundledFile> bundled_files() { return {}; }
     COMMAND ${BRAID_NODE} ${studio}/scripts/build.mjs ${output}
     DEPENDS ${sources} ${installed} ${studio}/scripts/build.mjs ${studio}/tsconfig.json
             ${PROJECT_SOURCE_DIR}/clients/typescript/src/index.ts
+            ${PROJECT_SOURCE_DIR}/clients/typescript/src/values.ts
     COMMENT "Bundling the studio" VERBATIM)
   target_sources(${target} PRIVATE ${output}/bundle.cc)
 endfunction()

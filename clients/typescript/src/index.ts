@@ -3,6 +3,7 @@
 import createClient, { type Client } from "openapi-fetch";
 
 import type { operations, paths } from "./schema.js";
+import { parse, stringify } from "./values.js";
 
 export type { operations, paths } from "./schema.js";
 
@@ -77,13 +78,45 @@ async function send(request: Request, options: Options): Promise<Response> {
   return fetch(copy());
 }
 
-/** Returns a client that retries after a lost connection or an overload. */
+const METHODS = ["GET", "PUT", "POST", "DELETE", "OPTIONS", "HEAD", "PATCH", "TRACE"] as const;
+type Send = (
+  method: string,
+  path: string,
+  init?: { parseAs?: string },
+) => Promise<{ data?: unknown; error?: unknown; response: Response }>;
+
+/** Lets the text of a response be read again, after openapi-fetch has rounded its integers. */
+function keepingText(response: Response): Response {
+  const read = response.text.bind(response);
+  let text: Promise<string> | undefined;
+  return Object.assign(response, { text: () => (text ??= read()) });
+}
+
+function withExactIntegers(send: Send): Send {
+  return async (method, path, init) => {
+    const isJson = (init?.parseAs ?? "json") === "json";
+    const result = await send(method, path, isJson ? { ...init, parseAs: "text" } : init);
+    if (typeof result.error === "object") result.error = parse(await result.response.text());
+    if (isJson && typeof result.data === "string") {
+      result.data = result.data === "" ? undefined : parse(result.data);
+    }
+    return result;
+  };
+}
+
+/** Returns a client that retries after a lost connection or an overload, and changes no value. */
 export function connect(baseUrl: string, options: Options = {}): Client<paths> {
-  return createClient<paths>({
+  const client = createClient<paths>({
     baseUrl,
     headers: options.token === undefined ? {} : { Authorization: `Bearer ${options.token}` },
     fetch: (request) => send(request, options),
+    bodySerializer: (body: unknown) => (body instanceof FormData ? body : stringify(body)),
   });
+  // The first middleware sees a response last.
+  client.use({ onResponse: ({ response }) => (response.ok ? undefined : keepingText(response)) });
+  const request = withExactIntegers(client.request as Send);
+  const methods = METHODS.map((method) => [method, request.bind(undefined, method)]);
+  return { ...client, ...Object.fromEntries(methods), request } as Client<paths>;
 }
 
 /** Returns the JSON body of a successful call, or throws a BraidError. */
@@ -182,7 +215,7 @@ export async function* records(
       lines[0] = rest + lines[0];
       rest = lines.pop() ?? "";
       for (const line of lines) {
-        const record = JSON.parse(line) as Record<string, unknown>;
+        const record = parse(line) as Record<string, unknown>;
         if ("@error" in record) throw new BraidError(200, record["@error"]);
         yield record;
       }

@@ -138,3 +138,59 @@ test("a merge request lands only the commit that was read", async () => {
   const { rows } = await unwrap(client.POST(`${commands}/blame`, { params, body: { node } }));
   assert.equal(rows?.[0]?.commit, first);
 });
+
+function echo(value: unknown, typed_values = false) {
+  const body = { lang: "cypher" as const, query: "RETURN $v AS v", params: { v: value } };
+  return unwrap(client.POST("/graphs/{graph}/query", { params, body: { ...body, typed_values } }));
+}
+
+test("numbers and typed arrays come back as they were sent", async () => {
+  const large = 2n ** 53n + 1n;
+  const text = `"${large}" \\ ${large}`;
+  const cases: [unknown, unknown][] = [
+    [new Float32Array([0.5, 0.1]), [0.5, Math.fround(0.1)]],
+    [new Int16Array([-1, 2]), [-1, 2]],
+    [new BigInt64Array([large]), [large]],
+    [
+      { ids: [large, -large, 7n], text, absent: undefined },
+      { ids: [large, -large, 7], text },
+    ],
+    [2 ** 60, 2 ** 60],
+    [-0, -0],
+  ];
+  for (const [sent, expected] of cases) {
+    assert.deepEqual((await echo(sent)).rows, [{ v: expected }]);
+  }
+});
+
+test("dates, bytes and NaN need typed values", async () => {
+  const cases: [unknown, unknown][] = [
+    [new Date(Date.UTC(2026, 2, 5, 10, 15, 30, 250)), { $datetime: "2026-03-05T10:15:30.250Z" }],
+    [Buffer.from([9, 0, 255]).subarray(1), { $base64: "AP8=" }],
+    [NaN, { $float: "NaN" }],
+    [new Float64Array([-Infinity]), [{ $float: "-Infinity" }]],
+  ];
+  for (const [sent, expected] of cases) {
+    await assert.rejects(echo(sent), TypeError);
+    assert.deepEqual((await echo(sent, true)).rows, [{ values: [expected] }]);
+  }
+});
+
+test("a value that JSON would change is refused with its place", async () => {
+  for (const value of [new Set([1]), new Map([["a", 1]]), [undefined], 2n ** 64n, /a/, () => 1]) {
+    await assert.rejects(echo({ inner: value }, true), /body\.params\.v\.inner/);
+  }
+});
+
+test("an error and a stream have exact integers", async () => {
+  const reply = (status: number) =>
+    connect(url, {
+      fetch: () => Promise.resolve(new Response('{"id":9007199254740993}\n', { status })),
+    });
+  const body = { id: 9007199254740993n };
+  await assert.rejects(unwrap(reply(409).GET("/graphs/{graph}/changes", { params })), { body });
+  const found = [];
+  const call = reply(200).GET("/graphs/{graph}/changes", { params, parseAs: "stream" });
+  for await (const record of records(call)) found.push(record);
+  assert.deepEqual(found, [body]);
+});
