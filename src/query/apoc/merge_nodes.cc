@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // apoc.refactor.mergeNodes.
 #include <algorithm>
+#include <array>
 #include <set>
 #include <tuple>
 
 #include "query/apoc/routine.h"
+#include "query/datum/compare.h"
 #include "query/datum/functions/java_pattern.h"
 #include "query/datum/functions/value_counts.h"
+#include "storage/table/row_naming.h"
 
 namespace braid::apoc {
 namespace {
@@ -34,6 +37,7 @@ class NodeMerger {
     target_ = nodes.front();
     BRAID_TRY(graph_.check_exists(target_));
     members_.insert(nodes.begin(), nodes.end());
+    if (merges_edges_) BRAID_TRY(note_target());
     if (merges_edges_ && members_.size() > 1) BRAID_TRY(move_edges(target_));
     for (const Element node : nodes) {
       if (node == target_ || graph_.changes().is_deleted(node)) continue;
@@ -88,6 +92,8 @@ class NodeMerger {
   Status absorb(Element from, Element into, Clash usual) {
     BRAID_ASSIGN(Datum::Map properties, graph_.properties(from));
     BRAID_ASSIGN(const std::vector<Computed> vectors, computed_vectors(properties, into));
+    BRAID_ASSIGN(const bool is_stated, is_own(from));
+    const Datum::Map stated = is_stated ? properties : Datum::Map();
     for (auto& [text, value] : properties) {
       BRAID_TRY(call_.budget.step(1 + rules_.size()));
       if (std::ranges::count(vectors, text, &Computed::name) > 0) continue;
@@ -101,7 +107,83 @@ class NodeMerger {
       BRAID_TRY(call_.writer().set_property(into, name, std::move(value)));
     }
     for (const Computed& vector : vectors) BRAID_TRY(follow_text(vector, into));
+    if (is_stated) BRAID_TRY(note_stated(from, stated, into));
     return call_.writer().remove_absorbed(from, into);
+  }
+
+  /// Whether the statement or its transaction has created the row, other than by moving an edge.
+  Result<bool> is_own(Element row) {
+    const runtime::Draft* const draft = graph_.changes().find(row);
+    if (draft != nullptr && draft->is_new && !draft->is_moved) return true;
+    const table::Image& image = call_.source().image;
+    const bool has_lost_id = draft != nullptr && draft->is_moved && !draft->has_given_id;
+    if (image.branch().value < table::kPrivateFork || has_lost_id) return false;
+    if (!committed_) committed_ = image.ancestor(1);
+    BRAID_ASSIGN(const auto found,
+                 committed_->find(graph_.table_of(row).type().id, graph_.id(row).text()));
+    return !found;
+  }
+
+  /// The stored edge whose id a moved one has inherited, or else the row itself.
+  Element before_moves(Element row) const {
+    const runtime::Changes& changes = graph_.changes();
+    const runtime::Draft* draft = changes.find(row);
+    for (auto at = changes.absorptions.rbegin();
+         draft != nullptr && draft->is_moved && at != changes.absorptions.rend(); ++at) {
+      if (at->first != row || changes.find(at->second)->heir != draft) continue;
+      row = at->second;
+      draft = changes.find(row);
+    }
+    return row;
+  }
+
+  /// No commit has the absorbed row, so the write asserts the survivor instead, as MERGE does. A
+  /// discarded value counts as one that ON CREATE would have set.
+  Status note_stated(Element from, const Datum::Map& properties, Element into) {
+    using Role = algebra::UseProbe::Cells::Role;
+    BRAID_ASSIGN(const bool is_stated, is_own(into));
+    if (is_stated || !call_.context().recorder) return Unit{};
+    if (graph_.changes().is_new(into) && !graph_.changes().find(into)->has_given_id) {
+      graph_.changes().draft_of(into).is_moved = false;  // a keyed edge, which has a new id
+      return Unit{};
+    }
+    const Element stored = before_moves(into);
+    const auto probe = std::make_shared<algebra::UseProbe>();
+    probe->cells = {{Role::pattern}, {Role::on_create}};
+    BRAID_ASSIGN(probe->cells[0].labels, call_.labels(from));
+    for (const auto& [name, value] : properties) {
+      BRAID_ASSIGN(const Datum kept, graph_.property(into, name));
+      const bool is_kept = datum::compare(datum::Comparison::equal, kept, value).value_or(false);
+      probe->cells[is_kept ? 0 : 1].properties.emplace_back(name);
+    }
+    const datum::ColumnPointer row = datum::share(datum::Column::constant(node_value(stored)));
+    call_.context().recorder->note_probe(probe, std::array{row, row}, 1);
+    return Unit{};
+  }
+
+  /// A merge moves the edges of a node that it joins, and then unites them as this call would have.
+  /// Only a node that was written since its branch left main can be joined.
+  Status note_target() {
+    const table::Image& image = call_.source().image;
+    const table::LineageStep& main = image.lineage().back();
+    if (!call_.context().recorder || !call_.request().id_basis || image.lineage().size() == 1)
+      return Unit{};
+    if (!graph_.changes().is_new(target_)) {
+      BRAID_ASSIGN(const auto found, image.whole().find(graph_.table_of(target_).type().id,
+                                                        graph_.id(target_).text()));
+      if (found && found->stamp <= main.up_to) return Unit{};
+    }
+    call_.context().recorder->note_set(target_, table::kEndsCell, algebra::Assignment::blind);
+    return Unit{};
+  }
+
+  /// Records that the type and the ends identify a moved edge, so that a merge can join it. It has
+  /// the id of `edge`.
+  void note_united(Element edge, Element moved) {
+    const runtime::Draft& draft = *graph_.changes().find(moved);
+    if (!call_.context().recorder || !call_.request().id_basis || !draft.has_given_id) return;
+    call_.context().recorder->note_set(draft.is_moved ? edge : moved, table::kEndsCell,
+                                       algebra::Assignment::blind);
   }
 
   /// A computed vector of the surviving node, before it absorbs another.
@@ -191,6 +273,7 @@ class NodeMerger {
       runtime::GraphWriter::NewRows kind{type};
       BRAID_ASSIGN(kept->second, call_.writer().create_edge(kind, from, to));
       BRAID_TRY(call_.writer().inherit_id(kept->second, edge));
+      if (merges_edges_) note_united(edge, kept->second);
     }
     return absorb(edge, kept->second, Clash::combine);
   }
@@ -205,6 +288,8 @@ class NodeMerger {
   std::optional<Clash> otherwise_;
   Element target_ = runtime::kNoElement;
   std::set<Element> members_;
+  /// The rows before the transaction.
+  std::optional<table::Image> committed_;
   /// The edges of the target, by type and ends.
   std::map<std::tuple<std::string, Element, Element>, Element> edges_;
 };

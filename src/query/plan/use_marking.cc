@@ -96,6 +96,12 @@ Expression probe_expression(UseProbe probe, std::vector<Expression> operands) {
   return out;
 }
 
+bool unites_nodes(const Operator& op) {
+  const auto* const call = as<ProcedureCall>(op);
+  return call != nullptr && call->built_in != nullptr &&
+         call->built_in->name == "apoc.refactor.mergeNodes";
+}
+
 /// Makes the probe that follows a MERGE.
 class MergedCells {
  public:
@@ -265,8 +271,12 @@ void mark_uses(Statement& statement, Recording recording, bool is_inner) {
   if (recording == Recording::none) return;
   Relation& relation = statement.relation;
   bool has_merge = false;
+  bool unites = false;
+  bool writes_otherwise = false;
   SlotSet deleted;
   visit_all(relation, {[&](const Operator& op) {
+              if (!is<Apply, Union>(op) && writes(op))
+                (unites_nodes(op) ? unites : writes_otherwise) = true;
               has_merge = has_merge || is<Merge>(op);
               const auto* const deletion = as<Delete>(op);
               if (deletion == nullptr) return;
@@ -274,7 +284,9 @@ void mark_uses(Statement& statement, Recording recording, bool is_inner) {
             }});
   const auto last = std::ranges::find_if(relation.rbegin(), relation.rend(),
                                          [](const Operator& op) { return writes(op); });
-  const bool is_all = recording == Recording::all;
+  // A resolver looks at every entity. A merge joins those of both sides by their keys instead.
+  const bool only_unites = unites && !writes_otherwise && (!is_inner || statement.outputs.empty());
+  const bool is_all = recording == Recording::all && !only_unites;
   UseMarker(is_all, is_all || has_merge, std::move(deleted))
       .mark(relation,
             is_inner && !statement.outputs.empty() ? Reliance::all_rows : Reliance::seen_rows,

@@ -99,7 +99,8 @@ Status RowMarker::mark_survivors() {
   return Unit{};
 }
 
-// Each stored node that is absorbed leads to its last survivor, and each of its keys to it.
+// Each stored row that is absorbed leads to its last survivor, and each key of a node to that node.
+// A survivor that has absorbed the empty id is a new edge that only continues another.
 Result<std::vector<Mark>> RowMarker::successor_marks() const {
   // The rest of the commit's record is for its rows, its footprint and its other marks.
   constexpr env::Cap kSuccessorBytesMax{std::uint64_t{5} << 19U, 1'000, env::Beyond::kRefuses};
@@ -107,19 +108,26 @@ Result<std::vector<Mark>> RowMarker::successor_marks() const {
   std::vector<Mark> marks;
   std::map<NotedRow, const NotedRow*> last;
   std::uint64_t bytes = 0;
+  std::set<NotedRow> moved;
+  for (const auto& [survivor, absorbed] : notes_.absorptions) {
+    if (absorbed.id.empty()) moved.insert(survivor);
+  }
   const auto add = [&](TableId table, std::uint64_t row, const std::string& id) {
-    marks.push_back({MarkKind::kJoined, table, row, {}, JoinEnd{id, true, true, true}.encode()});
+    const JoinEnd end{id, true, !moved.contains({table, id}), true};
+    marks.push_back({MarkKind::kJoined, table, row, {}, end.encode()});
     bytes += kMarkBytes + id.size();
   };
   for (const auto& [survivor, absorbed] : std::views::reverse(notes_.absorptions)) {
     const auto later = last.find(survivor);
     const NotedRow* const successor = last[absorbed] =
         later == last.end() ? &survivor : later->second;
-    const schema::NodeType* const type = image_->schema().node_type(absorbed.table);
-    if (type == nullptr || successor->table != absorbed.table) continue;
+    if (absorbed.id.empty() || successor->table != absorbed.table || *successor == absorbed)
+      continue;
     BRAID_ASSIGN(const auto stored, image_->whole().row(absorbed.table, absorbed.id));
     if (!stored) continue;
     add(absorbed.table, row_mark_hash(salt(), absorbed.id), successor->id);
+    const schema::NodeType* const type = image_->schema().node_type(absorbed.table);
+    if (type == nullptr) continue;
     for (const DeclaredKey& key : declared_keys({type})) {
       if (const auto values = key_values(*type, key, stored->row))
         add(absorbed.table, alias_hash(salt(), key, *values), absorbed.id);
@@ -127,7 +135,7 @@ Result<std::vector<Mark>> RowMarker::successor_marks() const {
   }
   if (bytes <= kSuccessorBytesMax()) return marks;
   return Error(ErrorCode::resource_limit,
-               "the commit absorbs too many nodes to record the successor of each")
+               "the commit absorbs too many nodes and edges to record the successor of each")
       .with("resource", "successor_bytes")
       .with("limit", kSuccessorBytesMax())
       .with("actual", bytes)

@@ -3,7 +3,8 @@
 //
 // A new row joins the other side's row with the same declared key. A node that the other side has
 // absorbed joins its successor. The edges and the new references of both follow. If the side has
-// that row too, its two rows are first merged into one.
+// that row too, its two rows are first merged into one. A new edge that mergeRels has moved joins
+// the other side's edge with the same type and ends.
 // Layer: merge. Threads: one.
 #pragma once
 
@@ -84,6 +85,15 @@ class IdentityJoins {
   /// Whether row rules or the side's own changes forbid the join.
   Result<bool> is_kept_apart(Side side, const MergedTable& table, const table::RowImage& own,
                              const table::RowImage& other) const;
+
+  // Moved edges.
+  Status join_moved_edges(const MergedTable& table, Renames& renames);
+  /// The earlier ids of the ends of an edge that this merge has joined, in the tables of the
+  /// result.
+  Result<std::vector<RowId>> joined_ends(const MergedTable& table, const std::string& id) const;
+  /// Unless it `is_certain` that this edge has moved, a parallel one is a conflict.
+  Status join_moved_edge(const MergedTable& table, const std::string& id, bool is_certain,
+                         Renames& renames);
 
   /// Returns whether `own` gives up an identifier. `other` is in the columns of the other side.
   Result<bool> note_identifiers(Side side, const MergedTable& table, const table::RowImage& own,

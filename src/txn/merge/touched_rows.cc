@@ -42,13 +42,15 @@ class TouchedRows {
   Status visit(const MergedTable& table, Side side, const std::string& id) {
     BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(id));
     const NamedTable& names = sides_.names(table.type()->id);
-    const auto has_changed = [&](Side each) {
-      const auto cells = names.differences(pointer_to(rows[kBase]), pointer_to(rows[each]));
-      return !rows[each] ||
-             std::ranges::any_of(cells, [&](auto cell) { return !names.rule(rows, cell); });
+    const auto differ = [&](Side one, Side other) {
+      if (!rows[one] || !rows[other]) return rows[one].has_value() != rows[other].has_value();
+      const auto cells = names.differences(pointer_to(rows[one]), pointer_to(rows[other]));
+      return std::ranges::any_of(cells, [&](auto cell) { return !names.rule(rows, cell); });
     };
+    const bool has_both = rows[kOurs] != rows[kBase] && rows[kTheirs] != rows[kBase];
+    if (has_both && !differ(kOurs, kTheirs)) return Unit{};
     if (!table.type().is_edge) {
-      is_touched_ = rows[kBase] && has_changed(kOurs) && has_changed(kTheirs);
+      is_touched_ = rows[kBase] && differ(kBase, kOurs) && differ(kBase, kTheirs);
       return Unit{};
     }
     const MaybeRow& edge = rows[rows[side] ? side : kBase];

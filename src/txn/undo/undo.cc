@@ -8,6 +8,7 @@
 #include "base/util/references.h"
 #include "base/util/warnings.h"
 #include "storage/schema/vector_models.h"
+#include "txn/commit/marks_record.h"
 #include "txn/undo/missed_rows.h"
 #include "txn/undo/undo_draft.h"
 #include "txn/undo/undo_exactness.h"
@@ -140,8 +141,6 @@ class UndoPlanner {
 
   Result<MergePlan> run() {
     if (request_.kind == Undo::Kind::kVersion) return return_to_version();
-    // The branch lacks the commit, so there is no history to leave it out of.
-    if (request_.kind == Undo::Kind::kCommit && scope_.window().empty()) return invert();
     if (scope_.changes_nothing()) return without_effect();
     return request_.kind == Undo::Kind::kCommit ? undo_commit() : undo_selected();
   }
@@ -349,6 +348,44 @@ class UndoPlanner {
   std::vector<CommitId> relied_;
 };
 
+/// The commit that a cherry-pick has applied, or 0 for another commit.
+Result<Position> picked_by(const history::Store& store, Position commit) {
+  BRAID_TRY(store.step_commit());
+  BRAID_ASSIGN(const log::Record record, log::read_one(store.log, commit));
+  BRAID_ASSIGN(const std::vector<table::Mark> marks, commit::marks_of(record));
+  for (const table::Mark& mark : marks) {
+    if (mark.kind != table::MarkKind::kReplayed || mark.table != TableId{}) continue;
+    for (const table::Replay& replay : table::replays_in(mark.detail)) {
+      if (replay.commit.position < commit) return replay.commit.position;
+    }
+  }
+  return Position{};
+}
+
+/// The branch's newest cherry-pick of a commit that it lacks, or of a pick of that. Without one the
+/// revert fails, because equal rows on the branch are the work of others.
+Result<manifest::CommitRef> find_pick(CommitGraph& graph, const manifest::Branch& branch,
+                                      const manifest::CommitRef& named) {
+  BRAID_ASSIGN(const Divergence sides,
+               graph.diverge({named.position}, branch.head ? branch.head->position : Position{}));
+  for (const Position position : sides.brought) {
+    Position picked = position;
+    while (picked > named.position) {
+      BRAID_ASSIGN(picked, picked_by(graph.store(), picked));
+    }
+    if (picked != named.position) continue;
+    BRAID_ASSIGN(const Commit* const pick, graph.at(position));
+    return manifest::CommitRef{pick->id, position};
+  }
+  return Error(ErrorCode::precondition_failed,
+               "the branch has neither this commit nor a recorded cherry-pick of it")
+      .with("reason", "not_contained")
+      .with("commit", named.id.to_string())
+      .with("branch", branch.name)
+      .with("remedy",
+            "name a commit from this branch's \"<@log>\", or revert on a branch that has it"_refs);
+}
+
 }  // namespace
 
 Result<MergePlan> plan_commit_replay(const history::Store& store, const history::CommitView& target,
@@ -366,6 +403,10 @@ Result<MergePlan> plan_undo(const history::Store& store, const history::CommitVi
                             const PlanContext& context) {
   CommitGraph graph(store, *target.root);
   BRAID_ASSIGN(const Scope scope, Scope::of(graph, target.branch, request));
+  if (request.kind == Undo::Kind::kCommit && scope.window().empty()) {
+    BRAID_ASSIGN(const manifest::CommitRef pick, find_pick(graph, target.branch, *request.commit));
+    return plan_undo(store, target, {Undo::Kind::kCommit, pick}, decisions, context);
+  }
   UndoPlanner planner(store, graph, target, request, scope, decisions, context);
   BRAID_ASSIGN(MergePlan plan, planner.run());
   UndoReport& report = plan.result.undo.emplace();

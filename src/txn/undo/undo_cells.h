@@ -8,6 +8,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "txn/merge/row_cells.h"
 #include "txn/merge/row_merge.h"
@@ -19,6 +20,12 @@ namespace braid::merge::undo {
 struct RecordedMerge {
   Sides<MaybeRow> inputs;
   MaybeRow result;
+};
+
+/// A row just before another one absorbed it.
+struct AbsorbedRow {
+  MaybeRow recorded;
+  MaybeRow computed;
 };
 
 class RowSteps {
@@ -41,6 +48,10 @@ class RowSteps {
 
   /// Applies the change from `before` to `after` to another version. `use` is from its footprint.
   MaybeRow apply(MaybeRow before, MaybeRow after, MaybeRow onto, const table::RowUse& use = {});
+  /// The same for a row that has absorbed others. It exists if one of those does, and has their
+  /// computed values. Without `before`, it is an edge that only continues them.
+  MaybeRow absorb(MaybeRow before, MaybeRow after, MaybeRow onto, std::vector<AbsorbedRow> absorbed,
+                  const table::RowUse& use);
   /// Gives another version what a write found in `found`. Unless it `is_certain` that the write
   /// found this row, that is contested.
   MaybeRow find(MaybeRow found, MaybeRow onto, const table::RowUse& use, bool is_certain);

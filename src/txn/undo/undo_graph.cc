@@ -135,6 +135,21 @@ Status CommitGraph::add_changed_names(const Commit& commit, std::size_t tag,
 
 Result<bool> CommitGraph::add_written(const Commit& commit, std::size_t tag,
                                       IdsByTable& ids) const {
+  if (ids.empty()) return true;
+  BRAID_ASSIGN(const std::vector<Absorption>* const found, absorptions(commit));
+  std::map<TableId, std::shared_ptr<history::ChargedIds>> survivors;
+  for (const Absorption& each : *found) {
+    if (!ids.contains(each.survivor.table)) continue;
+    std::shared_ptr<history::ChargedIds>& own = survivors[each.survivor.table];
+    if (own == nullptr) own = std::make_shared<history::ChargedIds>(store_);
+    BRAID_TRY(own->insert(each.survivor.id));
+  }
+  for (auto& [table, set] : survivors) ids.at(table).add(tag, std::move(set));
+  return add_changed(commit, tag, ids);
+}
+
+Result<bool> CommitGraph::add_changed(const Commit& commit, std::size_t tag,
+                                      IdsByTable& ids) const {
   if (commit.catalog == commit.position && ids.contains(kDeclarations))
     BRAID_TRY(add_changed_names(commit, tag, ids.at(kDeclarations)));
   const auto is_wanted = [&](TableId table) {

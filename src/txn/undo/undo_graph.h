@@ -51,6 +51,14 @@ struct Divergence {
   Commits own;
 };
 
+/// A stored row that a commit has united with another, as mergeNodes does.
+struct Absorption {
+  RowKey survivor;
+  RowKey absorbed;
+  /// The survivor is a new edge that only continues one with other ends.
+  bool is_move = false;
+};
+
 using IdsByTable = std::map<TableId, history::IdMerge>;
 
 class CommitGraph {
@@ -68,11 +76,15 @@ class CommitGraph {
   Result<const Commit*> at(Position position);
   Result<Divergence> diverge(const Commits& first, Position second,
                              Position floor = table::kNoLimit);
-  /// Adds the ids that the commit wrote, for the tables that `ids` has. Returns false if cleanup
-  /// has removed some of them.
+  /// Adds the ids that the commit wrote, for the tables that `ids` has. A survivor counts as
+  /// written. Returns false if cleanup has removed some of them.
   Result<bool> add_written(const Commit& commit, std::size_t tag, IdsByTable& ids) const;
+  /// The result lives as long as the graph. It is empty if the commit has expired.
+  Result<const std::vector<Absorption>*> absorptions(const Commit& commit) const;
 
  private:
+  /// As add_written(), but without the survivors that have not changed.
+  Result<bool> add_changed(const Commit& commit, std::size_t tag, IdsByTable& ids) const;
   Status add_changed_names(const Commit& commit, std::size_t tag, history::IdMerge& ids) const;
 
   history::Store store_;
@@ -83,7 +95,9 @@ class CommitGraph {
   /// Each entry has a run of positions, so that a long history needs few of them.
   static constexpr std::size_t kRunPositions = 16;
   std::unordered_map<std::uint64_t, std::array<history::OutlinePointer, kRunPositions>> commits_;
-  history::Charge memory_;
+  mutable std::map<Position, std::vector<Absorption>> absorptions_;
+  mutable std::map<TableId, bool> has_successors_;
+  mutable history::Charge memory_;
 };
 
 }  // namespace braid::merge::undo

@@ -32,10 +32,17 @@ class History::RowHistory {
       computed_[{step.commit->branch, position}] = std::move(row);
     }
     if (commits.size() != 1) return merged(commits, &RowHistory::computed);
-    BRAID_ASSIGN(MaybeRow row, computed(commits.front()));
     const Position head = history_.scope_.head();
-    if (commits.front() != head) return row;
+    if (commits.front() != head) return computed(commits.front());
+    BRAID_ASSIGN(MaybeRow row, inherited(head, history_.scope_.branch()));
     return with_findings(std::move(row), {history_.scope_.branch(), head, table::kNoLimit}, head);
+  }
+
+  /// The row that a commit would have seen.
+  Result<MaybeRow> run_before(const Track& track, Stage stage, RowSteps& steps,
+                              const Commit& commit) {
+    BRAID_TRY(run(track, stage, steps, true, {commit.parent}));
+    return seen_by(commit);
   }
 
   Result<MaybeRow> recorded_in(const Commits& commits) {
@@ -74,7 +81,7 @@ class History::RowHistory {
   }
 
   /// An idle write that repeats an omitted commit of its branch, actor and purpose is omitted with
-  /// it.
+  /// it. A write does not find a value by copying it from a row that it absorbs.
   void select_findings(const Track& track) {
     const Scope& scope = history_.scope_;
     std::map<std::pair<BranchIncarnation, std::uint32_t>, Position> retracted;
@@ -88,7 +95,10 @@ class History::RowHistory {
       const auto same = retracted.find({found.origin.branch, found.finding.finder});
       const bool is_repetition = scope.find(found.origin.position) == nullptr &&
                                  same != retracted.end() && same->second < found.origin.position;
-      if (!is_repetition && !scope.omits(stage_, found.origin)) findings_.emplace(found.at, &found);
+      const bool is_copy = !found.finding.use.has(table::RowUse::kFound) &&
+                           history_.has_absorbed(found.origin.position, key_);
+      if (!is_repetition && !is_copy && !scope.omits(stage_, found.origin))
+        findings_.emplace(found.at, &found);
     }
   }
 
@@ -103,9 +113,23 @@ class History::RowHistory {
           !applied.emplace(found.finding.use, found.is_certain).second)
         continue;
       BRAID_ASSIGN(MaybeRow seen, recorded(version));
-      row = steps_->find(std::move(seen), std::move(row), found.finding.use, found.is_certain);
+      BRAID_ASSIGN(const table::RowUse use, still_found(found, seen));
+      row = steps_->find(std::move(seen), std::move(row), use, found.is_certain);
     }
     return row;
+  }
+
+  /// What a write has found, as far as `row` has it too.
+  Result<table::RowUse> still_found(const Found& found, const MaybeRow& row) {
+    table::RowUse use = found.finding.use;
+    if (found.seen == Position{} || !row) return use;
+    BRAID_ASSIGN(const MaybeRow seen, recorded(found.seen));
+    if (!seen) return table::RowUse();
+    const table::RowNaming names(history_.versions_.type(key_.table));
+    std::erase_if(use.cells, [&](const table::RowUse::Cell& cell) {
+      return !names.has_same(*seen, *row, cell.name);
+    });
+    return use;
   }
 
   /// The result of the newest step among the commit and its first-parent ancestors, with the
@@ -132,12 +156,16 @@ class History::RowHistory {
                          parent, true);
   }
 
+  Result<MaybeRow> seen_by(const Commit& commit) {
+    const Position previous{commit.position.value - 1};
+    BRAID_ASSIGN(MaybeRow row, inherited(commit.parent, commit.branch));
+    return with_findings(std::move(row), {commit.branch, commit.parent, previous}, commit.parent);
+  }
+
   Result<MaybeRow> result_of(const Step& step, bool is_released) {
     const Commit& commit = *step.commit;
     const Position previous{commit.position.value - 1};
-    BRAID_ASSIGN(MaybeRow row, inherited(commit.parent, commit.branch));
-    BRAID_ASSIGN(row, with_findings(std::move(row), {commit.branch, commit.parent, previous},
-                                    commit.parent));
+    BRAID_ASSIGN(MaybeRow row, seen_by(commit));
     if (commit.is_merge()) {
       if (!step.is_skipped(stage_)) {
         BRAID_ASSIGN(row, repeat(step, std::move(row), is_released));
@@ -153,6 +181,11 @@ class History::RowHistory {
     BRAID_ASSIGN(MaybeRow after, recorded(commit.position));
     const table::RowUse use =
         commit.use_of(key_.table, history_.versions_.graph().hash_of(key_.id));
+    if (key_.table != kDeclarations && history_.absorptions_.contains(commit.position)) {
+      return history_.repeat_absorptions(commit, key_, stage_, *steps_,
+                                         {std::move(before), std::move(row), std::move(after)},
+                                         use);
+    }
     const std::size_t wins = steps_->wins();
     row = steps_->apply(std::move(before), std::move(after), std::move(row), use);
     // A load that loses its values does not create its row without them.
@@ -246,6 +279,19 @@ Result<Sides<MaybeRow>> History::recompute(const RowKey& key, Stage stage, const
   if (!later.is_contested() && !is_contested) return results;
   RowSteps undone(versions_, key.table, kTheirs, has_whole_rows_);
   BRAID_ASSIGN(results[kTheirs], row.run(track, stage, undone, true, commits));
+  return results;
+}
+
+Result<Sides<MaybeRow>> History::recompute_before(const RowKey& key, Stage stage,
+                                                  const Commit& commit) {
+  RowHistory row(*this, key);
+  Sides<MaybeRow> results;
+  RowSteps later(versions_, key.table, kOurs, has_whole_rows_);
+  BRAID_ASSIGN(results[kOurs], row.run_before(tracks_.at(key), stage, later, commit));
+  results[kTheirs] = results[kOurs];
+  if (!later.is_contested()) return results;
+  RowSteps undone(versions_, key.table, kTheirs, has_whole_rows_);
+  BRAID_ASSIGN(results[kTheirs], row.run_before(tracks_.at(key), stage, undone, commit));
   return results;
 }
 
@@ -356,7 +402,10 @@ Status History::find_affected() {
     }));
   }
   if (scope_.toggles_findings()) BRAID_TRY(find_retracted());
-  return find_joins();
+  BRAID_TRY(find_absorptions());
+  BRAID_TRY(affect_survivors());
+  BRAID_TRY(find_joins());
+  return affect_survivors();
 }
 
 Status History::find_retracted() {
@@ -392,7 +441,8 @@ Status History::find_retracted() {
 Result<std::vector<Track*>> History::find_written(const Commit& commit) {
   for (const TableId table : tables_) BRAID_TRY(versions_.check_ids(commit.catalog, table));
   std::vector<Track*> found;
-  if (commit.rows && commit.catalog != commit.position) {
+  BRAID_ASSIGN(const auto* const absorptions, versions_.graph().absorptions(commit));
+  if (commit.rows && commit.catalog != commit.position && absorptions->empty()) {
     for (const RowKey::Listed& row : commit.rows->ids) {
       const auto tracked = by_stored_id_.find(row);
       if (tracked != by_stored_id_.end()) found.push_back(tracked->second);
@@ -423,6 +473,7 @@ Result<std::vector<Track*>> History::find_written(const Commit& commit) {
 }
 
 Status History::find_steps() {
+  BRAID_TRY(find_absorptions());
   BRAID_TRY(track_joined_rows());
   for (const auto& [key, row] : by_stored_id_) {
     BRAID_ASSIGN(std::vector<Found> found, scope_.findings(key));

@@ -103,6 +103,30 @@ class History {
   Status find_joins();
   Status track_joined_rows();
 
+  /// The rows that one commit has absorbed (undo_absorptions.cc).
+  struct Absorptions {
+    /// The survivor of each, and the inverse.
+    std::map<RowKey, RowKey> survivors;
+    std::multimap<RowKey, RowKey> absorbed;
+    /// The survivors with Absorption::is_move.
+    std::set<RowKey> moved;
+    /// The absorbed rows that may differ from the recorded ones, for each winner.
+    Stages<std::map<RowKey, Sides<MaybeRow>>> computed;
+  };
+  Status find_absorptions();
+  Status affect_survivors();
+  /// Tracks the rows that the tracked ones have absorbed.
+  Status track_absorbed_rows();
+  bool has_absorbed(Position commit, const RowKey& survivor) const;
+  Status compute_absorbed_rows(Stage stage, Position up_to);
+  /// As recompute(), for the row that the commit would have seen.
+  Result<Sides<MaybeRow>> recompute_before(const RowKey& key, Stage stage, const Commit& commit);
+  /// As RowSteps::apply(), for a commit that has absorptions. `rows` has the recorded row before
+  /// it, the computed one, and the recorded row after it.
+  Result<MaybeRow> repeat_absorptions(const Commit& commit, const RowKey& key, Stage stage,
+                                      RowSteps& steps, Sides<MaybeRow> rows,
+                                      const table::RowUse& use);
+
   Status add_affected(const RowKey& key, Position writer);
   /// Tracks the rows of earlier undos that a toggled write has found.
   Status find_retracted();
@@ -124,6 +148,10 @@ class History {
   /// By merge, the commits that only its first parent contains.
   std::map<Position, Commits> own_commits_;
   std::map<Position, Joins> joins_;
+  std::map<Position, Absorptions> absorptions_;
+  bool knows_absorptions_ = false;
+  /// Absorptions::computed is complete up to this commit.
+  Stages<Position> absorbed_up_to_ = {};
   history::Charge memory_;
 };
 

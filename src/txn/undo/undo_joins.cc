@@ -81,6 +81,7 @@ Status History::find_joins() {
 Status History::track_joined_rows() {
   for (std::size_t known = 0; known != tracks_.size();) {
     known = tracks_.size();
+    BRAID_TRY(track_absorbed_rows());
     for (const auto& entry : joins_) {
       for (const auto& [earlier, later] : entry.second.later) {
         if (!tracks_.contains(earlier) && !tracks_.contains(later)) continue;

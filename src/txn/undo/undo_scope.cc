@@ -2,6 +2,7 @@
 #include "txn/undo/undo_scope.h"
 
 #include <algorithm>
+#include <iterator>
 #include <queue>
 #include <ranges>
 #include <set>
@@ -45,6 +46,7 @@ Result<Scope> Scope::of(CommitGraph& graph, const manifest::Branch& target,
   BRAID_TRY(scope.read_window({scope.head_}, floor, selected));
   if (!selected.empty() && scope.find(selected.front()) == nullptr) scope.window_.clear();
   BRAID_TRY(scope.find_descendants());
+  if (target.incarnation != manifest::kMainIncarnation) scope.find_merges_of_main(target);
   return scope;
 }
 
@@ -190,9 +192,43 @@ Result<std::vector<Found>> Scope::findings(const RowKey& row) const {
     if (mark.origin != mark.place && mark.origin.position > window_.begin()->first &&
         (find(mark.origin.position) == nullptr || !finding.use.has_change()))
       all.push_back({mark.place, mark.origin, finding, mark.row != 0});
+    if (mark.place.branch == manifest::kMainIncarnation && mark.place.position > left_main_)
+      add_arrival({mark.place, mark.origin, finding, mark.row != 0}, all);
   }
   std::ranges::stable_sort(all, {}, [](const Found& found) { return found.at.position; });
   return all;
+}
+
+void Scope::find_merges_of_main(const manifest::Branch& target) {
+  left_main_ = {branch_.value};
+  for (const manifest::Fork& fork : target.forks) {
+    if (fork.branch != manifest::kMainIncarnation) left_main_ = {fork.branch.value};
+  }
+  for (const auto& [position, step] : window_) {
+    if (step.commit->branch == manifest::kMainIncarnation) {
+      main_commits_.push_back(position);
+      continue;
+    }
+    const auto newest = std::ranges::find_if(step.brought, [this](Position brought) {
+      return std::ranges::binary_search(main_commits_, brought);
+    });
+    if (newest != step.brought.end())
+      merges_of_main_.try_emplace(*newest, table::CommitPlace{step.commit->branch, position});
+  }
+}
+
+// A merge does not repeat the footprints that stand on main. One that brought only idle writes is
+// no commit, so they count at the head.
+void Scope::add_arrival(Found found, std::vector<Found>& all) const {
+  const auto next = std::ranges::upper_bound(main_commits_, found.at.position);
+  if (next == main_commits_.begin()) return;
+  found.seen = *std::prev(next);
+  auto arrival = merges_of_main_.lower_bound(found.seen);
+  while (arrival != merges_of_main_.end() && arrival->second.position < found.at.position)
+    ++arrival;
+  found.at = arrival != merges_of_main_.end() ? arrival->second
+                                              : table::CommitPlace{branch_, table::kNoLimit};
+  all.push_back(std::move(found));
 }
 
 bool Scope::toggles_findings() const {

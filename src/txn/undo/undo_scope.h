@@ -77,6 +77,8 @@ struct Found {
   table::Finding finding;
   /// False if the write has found unknown rows of the table.
   bool is_certain = true;
+  /// Set if the write is on main and `at` is not: the commit whose row it has seen.
+  Position seen = {};
 };
 
 /// Whether an undo compares the rows that it brings back with this pattern of a write.
@@ -131,6 +133,9 @@ class Scope {
                      const Commits& ignored = {});
   Status find_descendants();
   Status examine_merge(Step& step);
+  void find_merges_of_main(const manifest::Branch& target);
+  /// Adds a finding on main once more, at the place where it reached the branch.
+  void add_arrival(Found found, std::vector<Found>& all) const;
   /// `known` has the answers for commits that the head lacks.
   Result<bool> contains_selected(Position start, std::map<Position, bool>& known) const;
 
@@ -152,6 +157,11 @@ class Scope {
   std::map<Position, RecordedWrite> searchers_;
   /// The merges whose purpose the request names.
   std::set<Position> named_merges_;
+  /// For a branch other than main: when its lineage left main, the commits of main in the window,
+  /// and the merges that brought them, by the newest one that each brought.
+  Position left_main_ = table::kNoLimit;
+  Commits main_commits_;
+  std::map<Position, table::CommitPlace> merges_of_main_;
   /// For each table that may have findings, those for any row.
   mutable std::map<TableId, std::optional<std::vector<table::Mark>>> findings_;
   history::Charge memory_;

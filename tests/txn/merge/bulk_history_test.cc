@@ -168,8 +168,10 @@ class TwinGraphs {
     });
     const Result<MergeResult> result = call(handle_of(*bulk_));
     bulk_->failpoints().disarm(env::Failpoint::staging_after_arm);
-    ASSERT_TRUE(result || (evolves_ && (code_of(result) == ErrorCode::schema_conflict ||
-                                        code_of(result) == ErrorCode::unsupported)))
+    const bool is_unmerged = method == 0 && code_of(result) == ErrorCode::precondition_failed;
+    ASSERT_TRUE(result || is_unmerged ||
+                (evolves_ && (code_of(result) == ErrorCode::schema_conflict ||
+                              code_of(result) == ErrorCode::unsupported)))
         << text_of(result);
     EXPECT_EQ(facts_of(result), facts_of(call(handle_of(*plain_))));
     EXPECT_EQ(export_of(*bulk_, target), export_of(*plain_, target));

@@ -449,9 +449,11 @@ class History {
     const State& before = commits_[commit.parents.front()].state;
     // Narrowing gives the property a new identity, which the model does not track.
     if (is_revert && before.shape.is_a_wide != commit.state.shape.is_a_wide) return;
-    if (is_revert && index != heads_[branch_] &&
-        bases_of(commits_, {heads_[branch_]}, index).front() == index)
-      return revert_and_restore(index);
+    if (is_revert && index != heads_[branch_]) {
+      // Of a commit that the branch lacks, only a pick can be reverted.
+      if (bases_of(commits_, {heads_[branch_]}, index).front() == index) revert_and_restore(index);
+      return;
+    }
     const MergeOptions options = merge_options();
     log(fmt::format("{} {} strategy {}", is_revert ? "revert" : "cherry-pick", index,
                     static_cast<int>(options.strategy)));

@@ -24,7 +24,7 @@ struct FingerprintWriter {
   std::string out;
 
   template <class T>
-  requires std::is_trivially_copyable_v<T>
+    requires std::is_trivially_copyable_v<T>
   void operator()(const T& plain) {
     // The one byte of Null has no value.
     if constexpr (!std::is_empty_v<T>)

@@ -156,15 +156,14 @@ Result<Element> GraphWriter::create_edge(NewRows& kind, Element source, Element 
 }
 
 Status GraphWriter::inherit_id(Element edge, Element replaced) {
-  if (graph_.changes().derived_ids == nullptr || graph_.table_of(edge).type().is_keyed() ||
-      table_position(edge) != table_position(replaced))
-    return Unit{};
+  if (table_position(edge) != table_position(replaced)) return Unit{};
   const Datum id = graph_.id(replaced);
   BRAID_ASSIGN(Draft* const earlier, change(replaced));
   BRAID_ASSIGN(Draft* const draft, change(edge));
+  draft->is_moved = !earlier->is_new || earlier->is_moved;
+  if (graph_.table_of(edge).type().is_keyed()) return Unit{};
   draft->id = id.text();
   draft->has_given_id = true;
-  draft->is_moved = !earlier->is_new || earlier->is_moved;
   earlier->heir = draft;
   return Unit{};
 }

@@ -53,8 +53,7 @@ class Stager {
       const Status written = write(i);
       if (!written) return located(in_statement(written.error()), rows_[i].second->span);
     }
-    for (const auto& [survivor, absorbed] : graph_.changes().absorptions)
-      builder_.note_absorption({noted(survivor), noted(absorbed)});
+    note_absorptions();
     auto built = std::move(builder_).finish();
     if (!built) return in_statement(built.error());
     built->notes.returned = std::move(returned);
@@ -91,6 +90,18 @@ class Stager {
         if (bytes > kBytesPerRowMax) return;
       }
     });
+  }
+
+  /// A keyed edge that moves may get another id. It also absorbs the empty id, which says that the
+  /// statement has not stated it.
+  void note_absorptions() {
+    for (const auto& [survivor, absorbed] : graph_.changes().absorptions) {
+      const table::NotedRow row = noted(survivor);
+      builder_.note_absorption({row, noted(absorbed)});
+      const Draft* const draft = graph_.changes().find(survivor);
+      if (draft != nullptr && draft->is_moved && !draft->has_given_id)
+        builder_.note_absorption({row, {row.table, {}}});
+    }
   }
 
   table::NotedRow noted(Element element) {
@@ -225,7 +236,8 @@ class Stager {
     // GraphWriter has checked that no edge ends at a deleted node.
     row_.src = row_.is_edge ? endpoint_id(draft->source) : "";
     row_.dst = row_.is_edge ? endpoint_id(draft->target) : "";
-    BRAID_ASSIGN(const std::optional<std::string> taken, builder_.create(row_, draft->is_moved));
+    BRAID_ASSIGN(const std::optional<std::string> taken,
+                 builder_.create(row_, draft->is_moved && draft->has_given_id));
     if (!taken) return Unit{};
     return Error(ErrorCode::key_conflict,
                  fmt::format("{} \"{}\" already exists", row_.type->name, *taken),
