@@ -13,6 +13,7 @@ if(TARGET braid)
     blame blame_model returned_rows empty_overwrite merge_kill undo_kill refresh_kill marks
     series broker schemaless json_property projection blob edge_pairs spill protect)
   braid_python_tests(cli job job_stream MAY_SKIP)
+  braid_python_tests(cli caps LABELS txn)
   if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     if(BRAID_SANITIZE)  # the injector itself is not instrumented
       add_executable(cli_striker ${PROJECT_SOURCE_DIR}/tests/certification/striker.cc)
