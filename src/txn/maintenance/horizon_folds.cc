@@ -109,8 +109,25 @@ Result<bool> HorizonFolds::has_rows(Position after, Position up_to) {
   return first != written_->end() && *first <= up_to;
 }
 
+Result<bool> HorizonFolds::may_have_lost_rows(Position after, Position up_to) const {
+  if (root_.layers->erased_at() <= std::max(after, Position{branch_.incarnation.value}))  // C11
+    return false;
+  // One fold that changes no file costs less than reading the commits of `main` in each cleanup.
+  if (branch_.forks.empty()) return true;
+  while (up_to > after && up_to.value > branch_.incarnation.value) {
+    BRAID_ASSIGN(const manifest::CommitMeta meta, history::meta_at(store_.log, up_to));
+    if (std::ranges::count(meta.tables, table_, &manifest::TableCounts::table) > 0) return true;
+    up_to = meta.parents.empty() ? Position{} : meta.parents.front().position;
+  }
+  return false;
+}
+
 Result<bool> HorizonFolds::needs_flush(const FoldPointer& base, Position after, Position start) {
-  if (base == nullptr) return has_rows({}, start);
+  const auto was_written = [&](Position since) -> Result<bool> {
+    BRAID_ASSIGN(const bool has_any, has_rows(since, start));
+    return has_any ? Result<bool>(true) : may_have_lost_rows(since, start);
+  };
+  if (base == nullptr) return was_written({});
   if (base->up_to == start) return false;
   const schema::RecordType* const folded = type_at(base->up_to);
   if (folded == nullptr) return false;
@@ -120,7 +137,7 @@ Result<bool> HorizonFolds::needs_flush(const FoldPointer& base, Position after, 
     BRAID_ASSIGN(const manifest::CommitMeta meta, history::meta_at(store_.log, start));
     if (meta.tables.empty()) return true;
   }
-  return has_rows(base->up_to, start);
+  return was_written(base->up_to);
 }
 
 Result<HorizonFolds::FoldPointer> HorizonFolds::flush(const FoldPointer& base, Position up_to,
@@ -134,8 +151,11 @@ Result<HorizonFolds::FoldPointer> HorizonFolds::flush(const FoldPointer& base, P
   BRAID_ASSIGN(auto built, table::build_fold(history::image_of(store_, root, then, up_to), table_,
                                              options, sink_));
   if (built) return std::make_shared<const table::Fold>(*std::move(built));
-  if (base == nullptr) return Error(ErrorCode::internal, "a table with rows gave no fold");
-  fold.fragments = base->fragments;
+  // No row is newer than the nearest fold of the lineage, if there is one.
+  FoldPointer nearest = base;
+  for (auto fork = branch_.forks.begin(); nearest == nullptr && fork != branch_.forks.end(); ++fork)
+    nearest = root_.layers->of(table_, fork->branch).fold_at(fork->position);
+  if (nearest != nullptr) fold.fragments = nearest->fragments;
   return std::make_shared<const table::Fold>(std::move(fold));
 }
 

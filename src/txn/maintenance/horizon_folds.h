@@ -44,6 +44,9 @@ class HorizonFolds {
   const schema::RecordType* type_at(Position position) const;
   /// Whether rows were written after `after` and up to `up_to`.
   Result<bool> has_rows(Position after, Position up_to);
+  /// Whether a commit after `after` and up to the commit `up_to` may have written only rows that
+  /// were erased since. Its record expires only when each of its tables has a later fold.
+  Result<bool> may_have_lost_rows(Position after, Position up_to) const;
   /// Whether the fold, which may be null, cannot be the start of a span at `start`. The previous
   /// span ends at `after`.
   Result<bool> needs_flush(const FoldPointer& base, Position after, Position start);
