@@ -3,6 +3,7 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <span>
@@ -63,6 +64,8 @@ struct NamedRow {
   bool is_key = false;
   /// Whether a stored version of that schemaless row has the written label. Absent if none is left.
   std::optional<bool> has_label = {};
+  /// The tables and row hashes of the rows that it has absorbed, if their ids have expired.
+  std::set<std::pair<TableId, std::uint64_t>> nameless = {};
 };
 /// Omits repetitions. Errors: those of NamedType.
 Result<std::vector<NamedRow>> resolve_row_names(const manifest::Root& root,

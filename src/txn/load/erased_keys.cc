@@ -12,6 +12,7 @@
 
 #include "base/util/coding.h"
 #include "base/util/hash.h"
+#include "storage/table/marks.h"
 #include "storage/table/row_hash.h"
 #include "txn/commit/erasure.h"
 #include "txn/load/adopted_loads.h"
@@ -188,6 +189,10 @@ void SuppliedKeys::add_entries(schema::TypeRef type, const table::RowImage& row,
   if (name.key.empty()) return;
   add("", name.key);
   add("", name.kind->prefix + name.key);
+}
+
+std::uint64_t cell_claim_key(std::uint64_t salt, std::uint64_t row, std::uint64_t source) {
+  return table::row_mark_hash(salt, fmt::format("\n{} {}", row, source));
 }
 
 Status leave_out_erased_rows(PlannedRows& load, const table::Image& source,

@@ -33,6 +33,9 @@ class SuppliedKeys {
   bool supplies_any_ = false;
 };
 
+/// Mark::row of the claim that records what a source said in the cells of a row.
+std::uint64_t cell_claim_key(std::uint64_t salt, std::uint64_t row, std::uint64_t source);
+
 /// Leaves out the erased rows that neither image has again, and the edges at such nodes.
 Status leave_out_erased_rows(PlannedRows& load, const table::Image& source,
                              const table::Image& target, std::uint64_t salt);

@@ -11,6 +11,7 @@
 
 #include "base/util/references.h"
 #include "storage/schema/schemaless.h"
+#include "txn/load/erased_keys.h"
 #include "txn/load/loaded_inputs.h"
 #include "txn/load/refresh_load.h"
 #include "txn/load/supplied_values.h"
@@ -87,7 +88,7 @@ class RefreshLoad::SharedCells {
   }
 
   std::uint64_t claim_key(std::uint64_t row, std::uint64_t source) const {
-    return refresh_.hash_of(fmt::format("\n{} {}", row, source));
+    return cell_claim_key(refresh_.salt_, row, source);
   }
 
   Said said_by(TableId table, std::uint64_t row, std::uint64_t source) const {

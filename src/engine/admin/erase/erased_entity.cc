@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/admin/erase/cell_claims.h"
 #include "engine/admin/erase/pattern_rows.h"
 #include "storage/fragments/chunk_store.h"
 #include "storage/state/keys.h"
+#include "storage/table/row_hash.h"
 #include "storage/table/value_usage.h"
 #include "txn/commit/record.h"
 
@@ -19,6 +21,7 @@ class EntityFinder {
                std::span<const NamedRow> names)
       : store_(store), root_(root) {
     for (const NamedRow& name : names) {
+      entity_.marked.insert(name.nameless.begin(), name.nameless.end());
       for (const auto& [table, id] : name.candidates) {
         entity_.named[table].insert(id);
         entity_.rows[table];
@@ -53,8 +56,37 @@ class EntityFinder {
       entity_.nodes -= converted_rows(first.node_types().front().id);
       entity_.edges -= converted_rows(first.edge_types().front().id);
     }
+    BRAID_TRY(claims_.add_to(entity_, *root_.state, table::content_hash_salt(store_.graph)));
     entity_.derived_ids = patterns_.left_over(entity_, root_);
     return std::move(entity_);
+  }
+
+  Status visit_ids(const std::set<TableId>& tables, const StoredIdVisitor& visit) && {
+    BRAID_TRY(store_.log.read(store_.log.first(), root_.position, [&](const log::Record& record) {
+      return visit_logged_rows(root_, record, [&](TableId table, const table::RowImage& row) {
+        if (tables.contains(table)) visit(table, row.id);
+      });
+    }));
+    for (const TableId table : tables) {
+      entity_.rows[table];
+      BRAID_TRY(visit_state(*root_.state, table_key_prefix(state::KeyFamily::unique, table),
+                            [&](std::string_view, std::string_view holder) -> Status {
+                              visit(table, holder);
+                              return Unit{};
+                            }));
+    }
+    BRAID_ASSIGN(const auto files, candidate_files());
+    for (const auto& [object, file] : files) {
+      if (!tables.contains(file.pin->table)) continue;
+      BRAID_ASSIGN(const auto rows, open(file));
+      table::FragmentCursor cursor(rows);
+      BRAID_TRY(cursor.seek(""));
+      while (cursor.valid()) {
+        visit(file.pin->table, cursor.id());
+        BRAID_TRY(cursor.next());
+      }
+    }
+    return Unit{};
   }
 
  private:
@@ -142,6 +174,7 @@ class EntityFinder {
   Status search_record(const log::Record& record) {
     BRAID_TRY(search_earlier_ids(record));
     BRAID_TRY(search_file_references(record));
+    BRAID_TRY(claims_.read(record));
     return visit_logged_rows(root_, record, [&](TableId table, const table::RowImage& row) {
       note_id(table, row.id);
       patterns_.add(table, row.id);
@@ -288,9 +321,20 @@ class EntityFinder {
   std::set<TableId> node_tables_;
   ErasedEntity entity_;
   PatternRows patterns_;
+  CellClaims claims_;
 };
 
 }  // namespace
+
+std::set<HashedRow> ErasedEntity::hashed_rows(std::uint64_t salt) const {
+  std::set<HashedRow> hashed = marked;
+  for (const IdsByTable* const tables : {&named, &rows}) {
+    for (const auto& [table, ids] : *tables) {
+      for (const std::string& id : ids) hashed.emplace(table, table::row_mark_hash(salt, id));
+    }
+  }
+  return hashed;
+}
 
 std::optional<TableId> ErasedEntity::endpoint_table(TableId table, state::Direction direction,
                                                     std::string_view node) const {
@@ -305,6 +349,11 @@ std::optional<TableId> ErasedEntity::endpoint_table(TableId table, state::Direct
 Result<ErasedEntity> find_entity(const history::Store& store, const manifest::Root& root,
                                  std::span<const NamedRow> names) {
   return EntityFinder(store, root, names).run();
+}
+
+Status visit_stored_ids(const history::Store& store, const manifest::Root& root,
+                        const std::set<TableId>& tables, const StoredIdVisitor& visit) {
+  return EntityFinder(store, root, {}).visit_ids(tables, visit);
 }
 
 Status visit_state(const state::State& state, std::string_view prefix,

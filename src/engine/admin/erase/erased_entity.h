@@ -36,6 +36,8 @@ struct AffectedFile {
 };
 
 using IdsByTable = std::map<TableId, std::set<std::string, std::less<>>>;
+/// A table and the Mark::row of a mark in it.
+using HashedRow = std::pair<TableId, std::uint64_t>;
 
 struct ErasedEntity {
   /// The ids that the user's keys stand for, whether or not they exist.
@@ -55,7 +57,12 @@ struct ErasedEntity {
   std::vector<RowName> derived_ids = {};
   /// The retained versions of the rows, by which look-ups of them are known.
   std::vector<std::pair<table::RowNaming, table::RowImage>> versions = {};
+  /// Further marks to remove: those of absorbed rows whose ids have expired, and the claims on
+  /// cells.
+  std::set<HashedRow> marked = {};
 
+  /// The rows under which marks stand that must be removed. `salt` is content_hash_salt().
+  std::set<HashedRow> hashed_rows(std::uint64_t salt) const;
   bool is_named(TableId table, std::string_view row) const {
     const auto found = named.find(table);
     return found != named.end() && found->second.contains(row);
@@ -76,6 +83,11 @@ struct ErasedEntity {
 Result<ErasedEntity> find_entity(const history::Store& store, const manifest::Root& root,
                                  std::span<const NamedRow> names);
 
+using StoredIdVisitor = std::function<void(TableId table, std::string_view id)>;
+/// Visits the ids that find_entity() can find in these tables, some of them repeatedly.
+Status visit_stored_ids(const history::Store& store, const manifest::Root& root,
+                        const std::set<TableId>& tables, const StoredIdVisitor& visit);
+
 using StateEntryVisitor = std::function<Status(std::string_view key, std::string_view value)>;
 Status visit_state(const state::State& state, std::string_view prefix,
                    const StateEntryVisitor& visit);
@@ -93,9 +105,14 @@ Result<std::vector<RowName>> read_row_list(const Graph& graph, LoadSource source
 Status follow_keys(const history::Store& store, const manifest::Root& root,
                    std::span<NamedRow> names);
 
-/// Adds the other ids of each named row. One that may belong to another entity is a namesake.
+/// Adds the other ids of each named row, and the rows that it has absorbed, with their own earlier
+/// forms. One that may be another entity is a namesake. `bad_request` if an absorbed row exists on
+/// a branch that is not merely behind `main`, unless it is named too.
 Status follow_joins(const history::Store& store, const manifest::Root& root,
                     std::span<NamedRow> names);
+/// The same without the absorbed rows.
+Status follow_joined_ids(const history::Store& store, const manifest::Root& root,
+                         std::span<NamedRow> names);
 
 /// Adds the typed rows that a named row was converted to, and removes a schemaless row that only
 /// shares its id. `bad_request` for a label that the converted row no longer has, and if

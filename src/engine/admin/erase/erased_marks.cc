@@ -10,13 +10,8 @@
 namespace braid::engine {
 
 ErasedMarks::ErasedMarks(const GraphId& graph, const ErasedEntity& entity)
-    : entity_(entity), salt_(table::content_hash_salt(graph)) {
-  for (const IdsByTable* const tables : {&entity.named, &entity.rows}) {
-    for (const auto& [table, ids] : *tables) {
-      tables_.insert(table);
-      for (const std::string& id : ids) rows_.emplace(table, table::row_mark_hash(salt_, id));
-    }
-  }
+    : entity_(entity), salt_(table::content_hash_salt(graph)), rows_(entity.hashed_rows(salt_)) {
+  for (const auto& [table, row] : rows_) tables_.insert(table);
 }
 
 bool ErasedMarks::contains(const table::Mark& mark) const {

@@ -60,8 +60,8 @@ Status add_joined_ids(const history::Store& store,
 
 }  // namespace
 
-Status follow_joins(const history::Store& store, const manifest::Root& root,
-                    std::span<NamedRow> names) {
+Status follow_joined_ids(const history::Store& store, const manifest::Root& root,
+                         std::span<NamedRow> names) {
   std::multimap<TableRow, commit::JoinedRow> pairs;
   const auto collect = [&](const log::Record& record) -> Status {
     BRAID_ASSIGN(const auto rows, commit::joined_rows_of(record));
