@@ -10,6 +10,16 @@
 
 namespace braid::env {
 
+// A copy is no more open than its original: these two let the group or others read `path` only if
+// all of them can read the graph or backup in the directory `original`. If `original` is anything
+// else, such as a URL, only the owner may. The umask applies too.
+/// Creates the directory, or takes the excess permissions from an existing one. That guards all
+/// files in it. `permission` if an existing directory is too open and cannot be changed.
+Status prepare_directory_for_copy(const std::string& original, const std::string& path);
+/// Creates an empty file. If `replaced` exists, its permissions count instead of the umask.
+Status create_file_for_copy(const std::string& original, const std::string& path,
+                            const std::string& replaced);
+
 /// Gives `to` the permission bits of `from`, if that exists and the file system has such bits.
 void copy_permissions(const std::string& from, const std::string& to);
 /// Gives `to` the owner and group of `from`, as far as this process may.

@@ -15,6 +15,7 @@
 #include "clients/cli/command.h"
 #include "clients/cli/console.h"
 #include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
 
 namespace braid::cli {
 
@@ -85,7 +86,7 @@ class Context final : public ops::Call {
 
   Console& console_;
   mutable Terminal host_{arguments()};
-  engine::OutputFiles output_files_{env::real_env()};
+  engine::OutputFiles output_files_{env::real_env(), ops::graph_of(arguments())};
   /// What read_input() took from standard input, in case the command moves to a server.
   std::optional<std::string> consumed_input_;
   int exit_status_ = 0;

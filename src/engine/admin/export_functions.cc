@@ -10,6 +10,7 @@
 #include "engine/admin/output_files.h"
 #include "engine/admin/result_files.h"
 #include "engine/core/access/permit.h"
+#include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/label_table.h"
@@ -192,6 +193,11 @@ Status write_parquet_result(TypedResult answer, const ExportSink& sink) {
   return writer->finish();
 }
 
+std::string original_of(const Snapshot& snapshot) {
+  const auto core = authorised_core(snapshot, Action::kExport);
+  return core ? (*core)->core()->path() : kUnknownOriginal;
+}
+
 Result<ExportReport> export_to(OutputTarget& target, const Snapshot& snapshot, ExportFormat format,
                                const ExportOptions& options, std::string_view path,
                                bool is_directory) {
@@ -216,13 +222,13 @@ Result<ExportReport> export_stream(const Snapshot& snapshot, ExportFormat format
 
 Result<ExportReport> export_file(const Snapshot& snapshot, ExportFormat format,
                                  const ExportOptions& options, std::string_view path) {
-  engine::OutputFiles files(env::real_env());
+  engine::OutputFiles files(env::real_env(), engine::original_of(snapshot));
   return engine::export_to(files, snapshot, format, options, path, false);
 }
 
 Result<ExportReport> export_directory(const Snapshot& snapshot, ExportFormat format,
                                       const ExportOptions& options, std::string_view directory) {
-  engine::OutputFiles files(env::real_env());
+  engine::OutputFiles files(env::real_env(), engine::original_of(snapshot));
   return engine::export_to(files, snapshot, format, options, directory, true);
 }
 

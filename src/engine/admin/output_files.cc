@@ -34,7 +34,8 @@ Status OutputFiles::create_directory(const std::string& path) {
         .with("remedy", "name a directory, or export a single type");
   }
   BRAID_TRY(backend::GraphDirectory(env_, path).refuse_inside_graph());
-  BRAID_TRY(env_.files.create_directory(path));
+  BRAID_TRY(original_.empty() ? env_.files.create_directory(path)
+                              : env::prepare_directory_for_copy(original_, path));
   created_directory_ = path;
   return Unit{};
 }
@@ -55,9 +56,12 @@ Status OutputFiles::write(const std::string& path,
   const std::string temporary =
       env::join(env::parent_of(target),
                 fmt::format(".braid-{}.tmp", env::make_ulid(env_.clock, env_.random).to_string()));
-  BRAID_ASSIGN(const auto file, env_.files.open(temporary, env::OpenMode::kCreateNew));
+  if (!original_.empty()) BRAID_TRY(env::create_file_for_copy(original_, temporary, target));
   pending_.push_back({temporary, target});
-  env::copy_permissions(target, temporary);
+  BRAID_ASSIGN(const auto file,
+               env_.files.open(temporary, original_.empty() ? env::OpenMode::kCreateNew
+                                                            : env::OpenMode::kReadWrite));
+  if (original_.empty()) env::copy_permissions(target, temporary);
   std::uint64_t offset = 0;
   BRAID_TRY(produce([&](std::string_view piece) {
     return file->write_at(std::exchange(offset, offset + piece.size()), piece);

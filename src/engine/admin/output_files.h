@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/env/env.h"
@@ -29,9 +30,16 @@ Result<ExportReport> export_to(OutputTarget& target, const Snapshot& snapshot, E
                                const ExportOptions& options, std::string_view path,
                                bool is_directory);
 
+/// It names no directory, so the files are private.
+inline constexpr const char* kUnknownOriginal = "unknown://";
+/// The `original` of OutputFiles for an export of the snapshot.
+std::string original_of(const Snapshot& snapshot);
+
 class OutputFiles final : public OutputTarget {
  public:
-  explicit OutputFiles(env::Env& env) : env_(env) {}
+  /// The files are no more open than the graph at `original` (base/env/permissions.h). That is
+  /// empty for a graph in memory, which sets no limit.
+  OutputFiles(env::Env& env, std::string original) : env_(env), original_(std::move(original)) {}
   /// Removes whatever has not been published.
   ~OutputFiles() override;
   OutputFiles(const OutputFiles&) = delete;
@@ -53,6 +61,7 @@ class OutputFiles final : public OutputTarget {
   };
 
   env::Env& env_;
+  const std::string original_;
   std::vector<Pending> pending_;
   std::string created_directory_;
 };

@@ -15,7 +15,10 @@ namespace {
 class ExportCall final : public ops::Call, private engine::OutputTarget {
  public:
   ExportCall(const ops::Arguments& given, const Graph& graph, const Cancellation& cancellation)
-      : Call(given), graph_(graph), cancellation_(cancellation) {}
+      : Call(given),
+        graph_(graph),
+        cancellation_(cancellation),
+        files_(env::real_env(), original_for(graph)) {}
 
   Result<ExportedFiles> run() {
     BRAID_TRY(arguments().operation().run(*this));
@@ -23,6 +26,10 @@ class ExportCall final : public ops::Call, private engine::OutputTarget {
   }
 
  private:
+  static std::string original_for(const Graph& graph) {
+    const Result<Snapshot> head = graph.read();
+    return head ? engine::original_of(*head) : engine::kUnknownOriginal;
+  }
   static Error only_exports() { return {ErrorCode::internal, "an export only writes files"}; }
 
   bool holds_graph() const override { return true; }
@@ -57,7 +64,7 @@ class ExportCall final : public ops::Call, private engine::OutputTarget {
 
   const Graph& graph_;
   const Cancellation& cancellation_;
-  engine::OutputFiles files_{env::real_env()};
+  engine::OutputFiles files_;
   mutable ExportedFiles result_;
 };
 
@@ -107,7 +114,7 @@ std::string FileExport::request() const {
 Result<ExportedFiles> FileExport::receive(const ReadBytes& read) const {
   const auto next_frame = [&] { return read_frame(read); };
   const auto produce = [&](const ExportSink& sink) { return receive_file(next_frame, sink); };
-  engine::OutputFiles files(env::real_env());
+  engine::OutputFiles files(env::real_env(), engine::kUnknownOriginal);
   ExportedFiles result;
   for (;;) {
     BRAID_ASSIGN(const Frame frame, next_frame());

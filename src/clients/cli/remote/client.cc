@@ -242,7 +242,7 @@ class RemoteCommand {
   Upload upload_;
   std::unique_ptr<env::HttpStream> response_;
   std::unique_ptr<RejectFiles> rejects_;
-  engine::OutputFiles files_{env::real_env()};
+  engine::OutputFiles files_{env::real_env(), ops::graph_of(arguments_)};
   std::optional<std::string> question_;
   std::string held_messages_;
   Status printed_ = Unit{};

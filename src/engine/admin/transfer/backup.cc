@@ -325,7 +325,8 @@ Result<BackupReport> backup_graph(const Graph& source, std::string_view location
   const auto on_damage =
       options.skip_damaged ? transfer::OnDamage::kSkip : transfer::OnDamage::kFail;
   BRAID_TRY(transfer::with_capture(source, on_damage, [&](transfer::Capture& capture) -> Status {
-    BRAID_ASSIGN(auto backups, transfer::BackupStore::open_to_add(location));
+    BRAID_ASSIGN(auto backups,
+                 transfer::BackupStore::open_to_add(location, capture.source.original()));
     BRAID_ASSIGN(report, transfer::BackupWriter(backups, capture, options).run());
     return Unit{};
   }));

@@ -36,6 +36,7 @@ class BackupSource final : public Source {
       : backups_(backups), backup_(backup), files_(files), skipped_(skipped) {}
 
   const Origin& origin() const override { return backup_.origin; }
+  const std::string& original() const override { return backups_.location(); }
 
   /// From now on, these records replace the stored ones from their first position on.
   void end_with(std::vector<log::Record> records) { added_ = std::move(records); }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/env/permissions.h"
 #include "base/util/references.h"
 #include "engine/admin/transfer/checked_objects.h"
 #include "storage/remote/store/stores.h"
@@ -30,10 +31,20 @@ Result<BackupStore> BackupStore::open(std::string_view location) {
       .with("remedy", "specify a destination of \"<@backup>\"; for a graph, use \"<@copy>\""_refs);
 }
 
-Result<BackupStore> BackupStore::open_to_add(std::string_view location) {
+Result<BackupStore> BackupStore::open_to_add(std::string_view location,
+                                             const std::string& original) {
   BRAID_ASSIGN(BackupStore backups, connect(location));
-  if (backups.newest() == 0) {
-    BRAID_TRY(backups.check_unused());
+  const bool is_new = backups.newest() == 0;
+  if (is_new) BRAID_TRY(backups.check_unused());
+  if (store::kind_of(location) == store::LocationKind::kDirectory) {
+    env::Env& machine = env::real_env();
+    const std::string path(location.substr(0, location.find_last_not_of('/') + 1));
+    const bool is_absent = env::leads_nowhere(machine.files, path);
+    if (is_absent)
+      BRAID_TRY(store::connect(machine, env::parent_of(path), store::Creation::kCreate));
+    BRAID_TRY(env::prepare_directory_for_copy(original, path));
+    if (is_absent) BRAID_TRY(machine.files.sync_directory(env::parent_of(path)));
+  } else if (is_new) {
     BRAID_TRY(store::connect(env::real_env(), location, store::Creation::kCreate));
   }
   BRAID_TRY(backups.lock_directory());

@@ -22,9 +22,11 @@ class BackupStore {
  public:
   /// Changes nothing. `not_found` if there is no backup.
   static Result<BackupStore> open(std::string_view location);
-  /// `already_exists` if the location holds something else.
-  static Result<BackupStore> open_to_add(std::string_view location);
+  /// `already_exists` if the location holds something else. A directory becomes no more open than
+  /// `original`, which is that of the graph.
+  static Result<BackupStore> open_to_add(std::string_view location, const std::string& original);
 
+  const std::string& location() const { return location_; }
   store::ObjectStore& objects() const { return *objects_; }
   /// Of the backups that existed at the last refresh(), ascending.
   const std::vector<std::uint64_t>& numbers() const { return numbers_; }

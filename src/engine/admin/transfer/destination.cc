@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/env/permissions.h"
 #include "base/env/real.h"
 #include "base/util/references.h"
 #include "engine/admin/transfer/backup_format.h"
@@ -41,13 +42,15 @@ Status check_form_of_destination(const std::string& location, const CopyOptions&
 }
 
 Result<std::unique_ptr<backend::NewGraph>> create_at(const std::string& location,
-                                                     const Origin& origin,
+                                                     const Source& source,
                                                      const CopyOptions& options) {
+  const Origin& origin = source.origin();
   BRAID_TRY(check_form_of_destination(location, options));
   if (store::kind_of(location) != store::LocationKind::kDirectory) {
     return shared::create_graph(
         env::real_env(), {location, options.objects, origin.stamp, origin.start()}, options.open);
   }
+  BRAID_TRY(prepare_directory(source.original(), location));
   return backend::create_graph(env::real_env(), location, origin.stamp, origin.start(),
                                {options.open.lock_wait_ms, options.open.process_name});
 }
@@ -146,9 +149,20 @@ Status check_destination(const std::string& location, const CopyOptions& options
       .with("path", shown);
 }
 
+Status prepare_directory(const std::string& original, const std::string& path) {
+  env::Env& machine = env::real_env();
+  const backend::GraphDirectory directory(machine, path);
+  const bool is_new = env::leads_nowhere(machine.files, path);
+  // A directory that is refused keeps its permissions.
+  BRAID_TRY(is_new ? directory.refuse_inside_graph() : check_destination(path, {}));
+  Status prepared = env::prepare_directory_for_copy(original, path);
+  if (!prepared && is_new) BRAID_TRY(check_destination(path, {}));  // its error has a remedy
+  return prepared;
+}
+
 Result<CopyReport> fill_graph(Source& source, const Selection& selection,
                               std::string_view destination, const CopyOptions& options) {
-  BRAID_ASSIGN(const auto graph, create_at(std::string(destination), source.origin(), options));
+  BRAID_ASSIGN(const auto graph, create_at(std::string(destination), source, options));
   CopyReport report{source.origin().stamp.graph, selection.point, {}};
   // First the records and the archive, which a truncation of the source would replace.
   BRAID_TRY(put_records(*graph, source, selection.point.position, report.copied));

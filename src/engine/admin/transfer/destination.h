@@ -4,6 +4,8 @@
 #pragma once
 
 #include <memory>
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "engine/admin/transfer/source.h"
@@ -22,6 +24,14 @@ bool is_inside(std::string_view inner, std::string_view outer);
 
 /// Reports the usual reasons for which fill_graph() would refuse the location, and leaves nothing.
 Status check_destination(const std::string& location, const CopyOptions& options);
+
+/// Makes the directory of a new graph, no more open than `original`. Errors: those of
+/// check_destination() and env::prepare_directory_for_copy().
+Status prepare_directory(const std::string& original, const std::string& path);
+
+/// As copy_graph(), for a graph that was filled from `original`.
+Result<CopyReport> copy_graph_as(const Graph& source, const std::optional<std::string>& original,
+                                 std::string_view destination, const CopyOptions& options);
 
 /// Checks every digest and the hash chain. The graph exists only if this succeeds.
 Result<CopyReport> fill_graph(Source& source, const Selection& selection,

@@ -21,10 +21,14 @@ class GraphSource final : public Source {
   GraphSource(env::FileSystem& files, std::string path, Origin from, ReadLog read_log)
       : files_(files),
         path_(std::move(path)),
+        original_(path_),
         origin_(std::move(from)),
         read_log_(std::move(read_log)) {}
 
   const Origin& origin() const override { return origin_; }
+  const std::string& original() const override { return original_; }
+  /// For a graph that is itself a copy on its way.
+  void set_original(std::string location) { original_ = std::move(location); }
   Status read_records(Position last, const log::RecordVisitor& visit) override {
     return read_after(origin_.start(), last, visit);
   }
@@ -40,6 +44,7 @@ class GraphSource final : public Source {
  private:
   env::FileSystem& files_;
   const std::string path_;
+  std::string original_;
   const Origin origin_;
   const ReadLog read_log_;
   std::map<std::string, bool> intact_;

@@ -69,12 +69,13 @@ Result<ExportOptions> select_types(GraphCore& core, const Snapshot& snapshot,
   return ExportOptions{{all.begin(), all.end()}};
 }
 
-Status load_into_new_graph(const Snapshot& snapshot, const ExportOptions& selected,
-                           const RepairOptions& options) {
+Status load_into_new_graph(const std::string& original, const Snapshot& snapshot,
+                           const ExportOptions& selected, const RepairOptions& options) {
   if (store::kind_of(options.into) != store::LocationKind::kDirectory) {
     return Error(ErrorCode::unsupported, "rows can be salvaged only into a directory")
         .with("remedy", "salvage into a directory, then use \"<@copy>\""_refs);
   }
+  BRAID_TRY(prepare_directory(original, options.into));
   BRAID_ASSIGN(Graph graph, init_graph(options.into, snapshot.schema(),
                                        {false, options.actor, options.objects}, options.open));
   env::FileSystem& files = env::real_env().files;
@@ -143,7 +144,8 @@ Status salvage_rows(const std::string& location, const RepairOptions& options,
     report.lost.emplace_back("any branch protections");
   }
   report.records_lost = (*core)->log().tail().last.value;
-  return options.into.empty() ? Status(Unit{}) : load_into_new_graph(snapshot, *selected, options);
+  return options.into.empty() ? Status(Unit{})
+                              : load_into_new_graph(location, snapshot, *selected, options);
 }
 
 }  // namespace braid::engine::transfer

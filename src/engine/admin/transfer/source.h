@@ -55,6 +55,8 @@ class Source {
   virtual ~Source() = default;
 
   virtual const Origin& origin() const = 0;
+  /// The location whose permissions limit those of a copy (base/env/permissions.h).
+  virtual const std::string& original() const = 0;
   /// Visits the records from the origin up to `last`.
   virtual Status read_records(Position last, const log::RecordVisitor& visit) = 0;
   /// `corrupt` {file} if it is missing or, after the last piece, if it has another digest. A

@@ -3,6 +3,7 @@
 
 #include <tuple>
 
+#include "braid/clone.h"
 #include "engine/admin/transfer/destination.h"
 #include "engine/core/handles.h"
 #include "storage/remote/cache_directory.h"
@@ -26,7 +27,8 @@ Result<CopyReport> create_staged_graph(const std::string& destination, std::stri
     init.actor = actor;
     BRAID_ASSIGN(Graph graph, init_graph(path, schema, init, options.open, descent));
     BRAID_TRY(fill(graph));
-    return copy_graph(graph, destination, options);
+    BRAID_ASSIGN(const auto clone, clone_status(graph));
+    return copy_graph_as(graph, clone ? clone->origin : std::string(), destination, options);
   }();
   std::ignore = env::remove_tree(machine.files, path);
   return report;
