@@ -97,7 +97,8 @@ class CopyModes(GraphCase):
         self.braid("branch protect main")
         restored = self.folder / "restored"
         self.run_program([BRAID, "restore", str(self.made("backup")), str(restored)])
-        for self.graph in (self.made("copy"), restored):
+        for graph in (self.made("copy"), restored):
+            self.graph = graph
             self.refused("precondition_failed", "mutate -e", "CREATE (:Person {name: 'Dan'})")
 
 

@@ -177,7 +177,7 @@ class NoReturn(FormsCase):
 
     def test_a_pending_merge_does_not_bring_the_node_back(self):
         self.people_in(TYPED, branches=["work"])
-        self.mutate("work", f"MATCH (p:Person) WHERE p.name < 'c' SET p.note = '{secret(4)}' + p.name")
+        self.mutate("work", "MATCH (p:Person) WHERE p.name < 'c' SET p.note = 'theirs'")
         self.absorb("c", "a")
         self.mutate("main", "MATCH (p:Person {name: 'b'}) SET p.note = 'ours'")
         self.assertGreater(self.start("branch merge work --into main").returncode, 0)
