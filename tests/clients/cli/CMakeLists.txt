@@ -12,6 +12,9 @@ if(TARGET braid)
     branch_statement cypher_commands cypher_functions merge schema_change history
     blame blame_model returned_rows empty_overwrite merge_kill undo_kill refresh_kill marks
     series broker schemaless json_property projection blob edge_pairs spill protect)
+  braid_python_tests(cli erase_forms copy_modes)
+  braid_label_tests(cli engine erase_forms copy_modes)
+  braid_label_tests(cli txn erase_forms)
   braid_python_tests(cli job job_stream MAY_SKIP)
   braid_python_tests(cli caps LABELS txn)
   if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
