@@ -25,7 +25,9 @@ function encodeNumber(value: number, path: string, isTyped: boolean, isFloat = f
   return isInteger || /[.e]/.test(String(value)) ? String(value) : `${value}.0`;
 }
 
-function encodeBinary(value: ArrayBuffer | ArrayBufferView, path: string, isTyped: boolean): string {
+type Binary = ArrayBuffer | ArrayBufferView;
+
+function encodeBinary(value: Binary, path: string, isTyped: boolean): string {
   const kind = kindOf(value);
   if (kind.endsWith("Array") && kind !== "Uint8Array") {
     const items = Array.from(value as unknown as Iterable<number | bigint>, (item, i) =>
@@ -72,7 +74,7 @@ function encode(value: unknown, path: string, isTyped: boolean): string {
   }
   const kind = kindOf(value);
   if (ArrayBuffer.isView(value) || kind === "ArrayBuffer") {
-    return encodeBinary(value as ArrayBuffer | ArrayBufferView, path, isTyped);
+    return encodeBinary(value as Binary, path, isTyped);
   }
   if (kind === "Date") {
     if (!isTyped) refuse(path, "a Date", `${PASS_TYPED}, or pass its toISOString()`);
