@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the edges that apoc.refactor.mergeNodes has folded into an edge, or moved to its id. They
-// have no marks, so it compares each commit that absorbed an endpoint with its parent.
+// Finds the edges that apoc.refactor.mergeNodes has folded into an edge, or moved to its id. Before
+// format 16 they got no marks, so it compares each commit that absorbed an endpoint with its
+// parent.
 // Threads: one, while nothing is committed.
 #pragma once
 
