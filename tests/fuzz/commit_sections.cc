@@ -25,6 +25,7 @@
 #include "txn/commit/receipt.h"
 #include "txn/commit/record.h"
 #include "txn/commit/revision_change.h"
+#include "txn/history/last_versions.h"
 #include "txn/load/refresh_history.h"
 #include "txn/load/suppliers.h"
 
@@ -103,6 +104,8 @@ void check_transaction_section(std::uint8_t pick, std::string_view bytes) {
         require(*table::decode_footprint(encode(*footprint)) == *footprint);
       if (const auto finding = table::Finding::decode(bytes))
         require(table::Finding::decode(finding->encode()).ok());
+      if (const auto last = history::LastVersion::decode(bytes))
+        require(history::LastVersion::decode(last->encode())->changed == last->changed);
       if (const auto inputs = write::Suppliers::decode(bytes))
         require(*write::Suppliers::decode(inputs->encode()) == *inputs);
       if (const auto ids = write::decode_supplier_ids(bytes))

@@ -6,6 +6,7 @@
 
 #include "base/util/assert.h"
 #include "txn/domain/review/review_records.h"
+#include "txn/domain/review/ruled_names.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace domain = braid::domain;
@@ -16,5 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   BRAID_ASSERT(!comment || domain::encode_comment(*comment) == bytes);
   const auto protection = domain::decode_protection(bytes);
   BRAID_ASSERT(!protection || domain::encode_protection(*protection) == bytes);
+  const auto ruled = domain::decode_ruled_types(bytes);
+  BRAID_ASSERT(!ruled || domain::encode_ruled_types(*ruled) == bytes);
   return 0;
 }

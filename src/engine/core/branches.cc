@@ -3,6 +3,7 @@
 #include "txn/history/branches.h"
 
 #include "engine/core/graph_calls.h"
+#include "engine/core/row_security/hiding_branches.h"
 #include "storage/manifest/hidden_branch.h"
 #include "txn/merge/request_endings.h"
 #include "txn/write/branch_operation.h"
@@ -21,7 +22,11 @@ Result<BranchReceipt> Graph::create_branch(std::string_view name, const BranchOp
 Result<BranchReceipt> Graph::delete_branch(std::string_view name, const BranchOptions& options) {
   return engine::run_write(
       *this, {need::on_target(Action::kBranchDelete, {}, name, "delete_branch")}, options,
-      [&](const auto& writer, const auto& own) { return merge::delete_branch(writer, name, own); });
+      [&](const auto& writer, const auto& own) -> Result<BranchReceipt> {
+        BRAID_TRY(engine::check_deletion_reveals_nothing(
+            writer.store(), engine::Permit(*this).caller().get(), name));
+        return merge::delete_branch(writer, name, own);
+      });
 }
 
 Result<std::vector<BranchInfo>> Graph::branches() const {
@@ -52,8 +57,11 @@ Result<BranchReceipt> Graph::delete_tag(std::string_view name, const BranchOptio
   return engine::run_write(
       *this,
       {need::action({.action = Action::kTagManage, .method = "delete_tag"}), need::revision(name)},
-      options,
-      [&](const auto& writer, const auto& own) { return write::delete_tag(writer, name, own); });
+      options, [&](const auto& writer, const auto& own) -> Result<BranchReceipt> {
+        BRAID_TRY(engine::check_deletion_reveals_nothing(
+            writer.store(), engine::Permit(*this).caller().get(), manifest::tag_branch_name(name)));
+        return write::delete_tag(writer, name, own);
+      });
 }
 
 Result<std::vector<TagInfo>> Graph::tags() const {

@@ -95,6 +95,8 @@ struct Scope {
   std::function<Result<bool>()> is_administrator = {};
   /// The name of an owner's branch or commit as a database. Nothing unless the caller may read it.
   std::function<Result<std::optional<std::string>>(const Owner&)> database_of = {};
+  /// RowFilter::last_withheld() of the statement's snapshot.
+  Position last_withheld = {};
 };
 
 }  // namespace braid::gds

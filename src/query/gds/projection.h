@@ -166,6 +166,7 @@ struct Projection {
   std::string rules = {};
   Position erased_at = {};
   Lineage lineage = {};
+  Position last_withheld = {};
   /// The steady time of its last use, which all its versions share.
   std::shared_ptr<std::atomic<std::int64_t>> used_ns =
       std::make_shared<std::atomic<std::int64_t>>();

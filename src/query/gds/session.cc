@@ -42,9 +42,9 @@ Error no_projection(const std::string& name, const std::string& database) {
       .with("projection", name)
       .with("remedy",
             "create it with gds.graph.project. A projection belongs to one actor and one branch, "
-            "and ends with its process, an erasure, a change of row rules, a day without use, or "
-            "when other actors need its memory. With several servers, connect to the writer with "
-            "bolt://");
+            "and ends with its process, an erasure, a change of row rules, the hiding of a row, a "
+            "day without use, or when other actors need its memory. With several servers, connect "
+            "to the writer with bolt://");
 }
 
 Result<Session*> Session::of(runtime::Context& context, ScopeFinder find_scope) {
@@ -174,6 +174,7 @@ Status Session::add(Projection projection) {
   projection.rules = scope_.rules;
   projection.erased_at = scope_.erased_at;
   projection.lineage = scope_.lineage;
+  projection.last_withheld = scope_.last_withheld;
   *projection.used_ns = context_.request.clock.steady_ns();
   const auto made = std::make_shared<const Projection>(std::move(projection));
   const auto create = [made](const Projection::Pointer& present) -> Result<Projection::Pointer> {

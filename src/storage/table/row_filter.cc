@@ -26,8 +26,7 @@ Result<bool> satisfies_rules(const Image& image, TableId table, std::string_view
 }
 
 bool has_ruled_labels(const Image& image, TableId table) {
-  const schema::RecordType* const type = type_of(image.schema(), table);
-  return image.is_restricted() && type != nullptr && image.notes_assignments(*type);
+  return image.is_restricted() && type_of(image.schema(), table) != nullptr;
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "txn/history/carried_marks.h"
 #include "txn/history/earlier_marks.h"
 #include "txn/history/edge_moves.h"
+#include "txn/history/last_versions.h"
 #include "txn/history/side_marks.h"
 #include "txn/write/marks_writer.h"
 #include "txn/write/writer.h"
@@ -31,6 +32,7 @@ class RemovalKeeper {
         floor_(floor),
         type_(type),
         writer_(writer),
+        last_versions_(index.store(), index.root(), floor),
         salt_(table::content_hash_salt(index.store().graph)) {}
 
   Status run() {
@@ -51,7 +53,8 @@ class RemovalKeeper {
 
  private:
   bool expires(Position written) const {
-    return written > floor_.after && written <= floor_.position;
+    return written > floor_.after && written <= floor_.position &&
+           !index_.root().layers->of(floor_.table, floor_.branch).expiry_of(written);
   }
 
   Status add_unflushed() {
@@ -78,17 +81,24 @@ class RemovalKeeper {
   }
 
   Status add(std::string_view id, Position commit) {
-    if (!history::may_return(type_, id)) return Unit{};
+    BRAID_ASSIGN(std::string detail, last_versions_.detail(id, commit));
+    BRAID_ASSIGN(const bool is_needed, is_needed_by_merges(id, commit));
+    if (!is_needed && detail.empty()) return Unit{};
+    return writer_.add({{.kind = table::MarkKind::kRemoved,
+                         .table = floor_.table,
+                         .row = table::row_mark_hash(salt_, id),
+                         .detail = std::move(detail),
+                         .place = {floor_.branch, commit}}});
+  }
+
+  Result<bool> is_needed_by_merges(std::string_view id, Position commit) {
+    if (!history::may_return(type_, id)) return false;
     const auto [is_listed, is_first] = listed_by_merge_.try_emplace(commit);
     if (is_first) {
       BRAID_ASSIGN(const auto merge, index_.merge_at({floor_.branch, commit}));
       is_listed->second = merge && merge->lists_deletions;
     }
-    if (is_listed->second) return Unit{};
-    return writer_.add({{.kind = table::MarkKind::kRemoved,
-                         .table = floor_.table,
-                         .row = table::row_mark_hash(salt_, id),
-                         .place = {floor_.branch, commit}}});
+    return !is_listed->second;
   }
 
   Status add_moves(Position commit) {
@@ -102,6 +112,7 @@ class RemovalKeeper {
   const table::Floor& floor_;
   const schema::RecordType& type_;
   MarkWriter& writer_;
+  history::LastVersions last_versions_;
   std::uint64_t salt_;
   /// For each commit that removed a row, whether it is a merge that has marked all its deletions.
   std::map<Position, bool> listed_by_merge_;

@@ -8,10 +8,13 @@
 
 #include "base/value/derived_id.h"
 #include "base/value/value_codec.h"
+#include "braid/review_types.h"
+#include "storage/schema/schemaless.h"
 #include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/identity_joins.h"
 #include "txn/merge/new_rows.h"
+#include "txn/merge/ruled_cells.h"
 
 namespace braid::merge {
 namespace {
@@ -42,6 +45,13 @@ void copy_key(const schema::RecordType& type, const table::DeclaredKey& key,
                            : schema::Member{Kind::property, type.property_index(name).value_or(0)};
     table::assign_member(to.values, member, table::value_of_member(from.values, member));
   }
+}
+
+/// Whether the graph has a record of the rules for the label of this table::ruled_item().
+bool is_recorded_rule(const domain::RuledTypes& recorded, const std::string& item) {
+  return std::ranges::any_of(recorded, [&](const auto& entry) {
+    return item.starts_with(table::confirmed_item(entry.first));
+  });
 }
 
 }  // namespace
@@ -140,7 +150,9 @@ Result<MaybeRow> IdentityJoins::heir_of_key(Side side, const MergedTable& table,
   return heir;
 }
 
-// A join of rows that were written under different rules would show one writer the other's values.
+// A join shows the readers of each row the values of the other. Rows that agree in all that the
+// rules read have the same readers. Others join only if marks show that their writers had the same
+// rules, and if the merge cannot settle their difference by taking what only one of them has.
 Result<bool> IdentityJoins::is_kept_apart(Side side, const MergedTable& table,
                                           const table::RowImage& own,
                                           const table::RowImage& other) const {
@@ -148,7 +160,16 @@ Result<bool> IdentityJoins::is_kept_apart(Side side, const MergedTable& table,
   BRAID_ASSIGN(const MaybeRow here, row(side, table, other.id));
   BRAID_ASSIGN(const bool is_hidden, sight_.hides(table, other.id));
   if ((base && !here) || is_hidden) return true;
+  const manifest::Root& root = sides_.reach(side).index().root();
+  BRAID_ASSIGN(const domain::RuledTypes recorded,
+               domain::read_ruled_types({root.view(), review::kDomain, root.position}));
+  const RuledDifference difference =
+      recorded.empty() ? RuledDifference::kNone
+                       : ruled_difference(recorded, table.slot().types[side], own,
+                                          in_columns(table.slot(), opposite(side), side, other));
+  if (difference == RuledDifference::kPresence) return true;
   Sides<std::set<std::string>> rules;
+  bool is_vague = false;
   for (const Side each : {side, opposite(side)}) {
     const TableId stored = table.slot().types[each]->id;
     for (const std::uint64_t hash :
@@ -156,11 +177,17 @@ Result<bool> IdentityJoins::is_kept_apart(Side side, const MergedTable& table,
       BRAID_ASSIGN(const auto marks,
                    sides_.reach(each).marks(table::MarkKind::kRuled, stored, hash));
       // A mark for any row does not tell under which rules the other row was written.
-      if (each != side && hash == 0 && !marks.empty()) return true;
+      is_vague = is_vague || (each != side && hash == 0 && !marks.empty());
       rules[each].merge(table::ruled_items_in(marks));
     }
   }
-  return rules[side] != rules[opposite(side)];
+  const bool have_same_rules = !is_vague && rules[kOurs] == rules[kTheirs];
+  if (difference == RuledDifference::kValues) return !have_same_rules || rules[side].empty();
+  const auto is_recorded = [&](const std::string& item) {
+    return is_recorded_rule(recorded, item);
+  };
+  return !have_same_rules && !(std::ranges::all_of(rules[kOurs], is_recorded) &&
+                               std::ranges::all_of(rules[kTheirs], is_recorded));
 }
 
 // A row that joins the successor of its key takes the key of that one.

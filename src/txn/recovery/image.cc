@@ -66,7 +66,8 @@ Position ObsoleteEntries::shared_history() const {
   return floor;
 }
 
-// A mark is needed until every readable commit contains it. Joins and finders stay.
+// A mark is needed until every readable commit contains it. Joins stay. Finders, and the
+// rules of a writer, stay as long as their row.
 Result<bool> ObsoleteEntries::is_obsolete_mark(std::string_view key, std::string_view value,
                                                const table::Gap& gap) {
   BRAID_ASSIGN(const state::MarkKey mark, state::decode_mark_key(key));
@@ -74,7 +75,8 @@ Result<bool> ObsoleteEntries::is_obsolete_mark(std::string_view key, std::string
   if (!has_one_history_ || mark.branch != manifest::kMainIncarnation || gap.after != Position{} ||
       kind == table::MarkKind::kJoined)
     return false;
-  return kind == table::MarkKind::kFinding ? is_obsolete_finding(mark, value, gap.until) : true;
+  if (kind != table::MarkKind::kFinding && kind != table::MarkKind::kRuled) return true;
+  return is_obsolete_finding(mark, value, gap.until);
 }
 
 Result<bool> ObsoleteEntries::is_obsolete_finding(const state::MarkKey& mark,
@@ -97,6 +99,7 @@ Result<bool> ObsoleteEntries::is_obsolete_finding(const state::MarkKey& mark,
     std::ranges::sort(live_rows_.second);
   }
   if (mark.row != 0 && !std::ranges::binary_search(live_rows_.second, mark.row)) return true;
+  if (static_cast<table::MarkKind>(mark.kind) == table::MarkKind::kRuled) return false;
   // The newest entries stand for the repetitions of their finders.
   constexpr int kNewestCompared = 16;
   const std::string row =

@@ -6,6 +6,7 @@
 
 #include "storage/table/row_hash.h"
 #include "txn/history/ancestry_index.h"
+#include "txn/history/last_versions.h"
 
 namespace braid::engine {
 namespace {
@@ -83,6 +84,7 @@ class DeletionSearch {
 
   /// All commits between the two have expired, and their versions with them. If one has updated a
   /// table, any row that is gone may have been hidden first, including those that a merge brought.
+  /// Only its mark can show that it was not.
   Status search_span(const CommitView& earlier, const CommitView& later, Position deletion) {
     std::vector<bool> has_lost_versions(types_.size());
     std::vector<Position> merged;
@@ -139,6 +141,28 @@ class DeletionSearch {
     return false;
   }
 
+  /// Whether each expired version with which the row was deleted had the values that the rules read
+  /// in the version with this stamp.
+  Result<bool> ended_as_kept(const Span& span, schema::TypeRef type, const std::string& id,
+                             Position stamp) const {
+    if (table::type_of(span.earlier.image.schema(), type->id) == nullptr) return false;
+    const std::uint64_t hash =
+        table::row_mark_hash(table::content_hash_salt(rules_.store.graph), id);
+    const history::CommitSpan expired{manifest::kMainIncarnation, head_position(span.earlier),
+                                      head_position(span.later)};
+    if (std::ranges::any_of(span.later.image.lineage(), [&](const table::LineageStep& step) {
+          return step.branch == manifest::kMainIncarnation && step.up_to < expired.up_to;
+        }))
+      return false;
+    BRAID_ASSIGN(const auto marks, history::AncestryIndex(rules_.store, root_)
+                                       .marks(table::MarkKind::kRemoved, type->id, hash, expired));
+    return !marks.empty() && std::ranges::all_of(marks, [&](const table::Mark& mark) {
+      const auto last = history::LastVersion::decode(mark.detail);
+      return last && last->kept == stamp &&
+             !rules_.reads_any(span.earlier.version(), type->id, last->changed);
+    });
+  }
+
   /// Without `written`, it looks at all rows.
   Status add_gone(schema::TypeRef type, const Span& span, const history::WrittenRows* written) {
     history::IdMerge ids;
@@ -162,6 +186,10 @@ class DeletionSearch {
                                                  ? was_deleted_between(span, type, block[i])
                                                  : Result<bool>(true));
         if (!was_deleted) continue;
+        BRAID_ASSIGN(const bool was_visible,
+                     was[i].is_hidden ? Result<bool>(false)
+                                      : ended_as_kept(span, type, block[i], was[i].stamp));
+        if (was_visible) continue;
         deleted_.set(type->id, block[i],
                      std::max(span.deletion, deleted_.find(type->id, block[i])));
       }
@@ -261,6 +289,28 @@ Status add_hidden_deletions(const CallerRules& rules, const manifest::Root& root
                             std::span<const schema::TypeRef> types, Position after, Position up_to,
                             RowPositions& deleted) {
   return DeletionSearch(rules, root, types, deleted).run(after, up_to);
+}
+
+Result<bool> may_have_ended_hidden(const CallerRules& rules, const manifest::Root& root,
+                                   schema::TypeRef type, const std::string& id) {
+  const auto head = root.branch(manifest::kMainIncarnation)->head;
+  bool may_differ = true;
+  for (Position at = head ? head->position : Position{}; at != Position{};) {
+    BRAID_TRY(rules.store.step_commit());
+    if (may_differ) {
+      BRAID_ASSIGN(const auto view, view_if_kept(rules.store, root, at));
+      if (!view) return true;
+      BRAID_ASSIGN(const auto found, VersionReader(rules, *view, type).find({&id, 1}));
+      if (found.front().exists()) return found.front().is_hidden;
+    }
+    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(rules.store, at));
+    may_differ = links.meta.catalog == at ||
+                 std::ranges::any_of(links.meta.tables, [&](const manifest::TableCounts& each) {
+                   return each.table == type->id && each.removed > 0;
+                 });
+    at = parent_position(links);
+  }
+  return false;
 }
 
 }  // namespace braid::engine

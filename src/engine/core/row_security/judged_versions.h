@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/util/persistent_map.h"
+#include "storage/table/commit_footprint.h"
 #include "storage/table/row_filter.h"
 #include "txn/history/row_pairs.h"
 
@@ -26,6 +27,9 @@ struct CallerRules {
   /// These test the values of one version. The first is for the image's schema.
   std::shared_ptr<const table::RowFilter> own;
   std::function<std::shared_ptr<const table::RowFilter>(const table::SchemaVersion&)> of_schema;
+  /// Whether the rules for a table of that schema read one of the cells.
+  std::function<bool(const table::SchemaVersion&, TableId, std::span<const table::CellName>)>
+      reads_any;
 };
 
 /// For each row, the commit that has hidden it. A copy shares its entries.
@@ -122,5 +126,9 @@ Result<history::CommitView> kept_view(const history::Store& store, const manifes
 Status add_hidden_deletions(const CallerRules& rules, const manifest::Root& root,
                             std::span<const schema::TypeRef> types, Position after, Position up_to,
                             RowPositions& deleted);
+
+/// Whether the last version that `main` has had of a row is hidden, or may have expired.
+Result<bool> may_have_ended_hidden(const CallerRules& rules, const manifest::Root& root,
+                                   schema::TypeRef type, const std::string& id);
 
 }  // namespace braid::engine

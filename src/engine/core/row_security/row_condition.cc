@@ -78,6 +78,14 @@ Result<RowCondition> RowCondition::compile(const RowPolicy::Rule& rule,
   return status.error().with("type", rule.type).with("condition", rule.condition);
 }
 
+Result<RowCondition> RowCondition::unbound(const RowPolicy::Rule& rule,
+                                           const schema::Schema& schema, schema::TypeRef type) {
+  RowCondition out;
+  out.type_ = type;
+  BRAID_TRY(out.parse(rule, schema));
+  return out;
+}
+
 Status RowCondition::parse(const RowPolicy::Rule& rule, const schema::Schema& schema) {
   auto compiled = cypher::compile_rule(rule_statement(rule, type_), schema);
   if (!compiled)
@@ -147,6 +155,13 @@ std::vector<std::string> RowCondition::labels() const {
       names.insert(names.end(), field.value.names.begin(), field.value.names.end());
   }
   return names;
+}
+
+bool RowCondition::reads_all_labels() const {
+  return std::ranges::any_of(fields_, [](const algebra::Binding& field) {
+    return field.value.kind == algebra::Expression::Kind::labels ||
+           field.value.kind == algebra::Expression::Kind::type_name;
+  });
 }
 
 Result<datum::Datum> RowCondition::read_field(const algebra::Expression& field,

@@ -29,11 +29,16 @@ class RowCondition {
   /// The schema outlives the result. Errors: those of check_row_policy().
   static Result<RowCondition> compile(const RowPolicy::Rule& rule, const Value::Object& parameters,
                                       const schema::Schema& schema, schema::TypeRef type);
+  /// Without values for its parameters. It only tells what the condition reads.
+  static Result<RowCondition> unbound(const RowPolicy::Rule& rule, const schema::Schema& schema,
+                                      schema::TypeRef type);
 
   /// The names of the properties that the condition reads.
   std::vector<std::string> properties() const;
   /// The labels that it tests.
   std::vector<std::string> labels() const;
+  /// Whether it calls labels() or type().
+  bool reads_all_labels() const;
   const std::vector<std::string>& parameters() const { return statement_.parameters; }
   const RevealingNames& revealing() const { return revealing_; }
   /// The sort keys of its text and of the values of its parameters.

@@ -11,10 +11,12 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/value/value_text.h"
+#include "braid/series_requests.h"
 #include "engine/core/row_security/bound_rules.h"
 #include "engine/core/row_security/withheld_rows.h"
 #include "query/runtime/graph/stored_row.h"
 #include "storage/table/sort_key.h"
+#include "txn/domain/series/stored_series.h"
 
 namespace braid::engine {
 namespace {
@@ -122,6 +124,37 @@ class PolicyFilter final : public table::RowFilter {
  private:
   CallerRules rules_in(const history::Store& store, RowFilterCache& cache) const;
 
+  bool reads_any(TableId table, std::span<const table::CellName> cells) const {
+    if (!rules_ || !rules_->contains(table)) return !rules_;
+    std::set<table::CellName> read;
+    for (const auto& [name, conditions] : rules_->at(table)) {
+      read.insert(table::label_cell(name));
+      for (const RowCondition& condition : conditions) {
+        if (condition.reads_all_labels()) return !cells.empty();
+        for (const std::string& each : condition.labels()) read.insert(table::label_cell(each));
+        for (const std::string& each : condition.properties())
+          read.insert(table::property_cell(each));
+      }
+    }
+    return std::ranges::any_of(cells, [&](table::CellName cell) { return read.contains(cell); });
+  }
+
+  /// Whether a new node would get the time series of one that was deleted while it was hidden.
+  Result<bool> inherits_hidden_series(const CallerRules& rules, TableId table,
+                                      const std::string& id) const {
+    const schema::NodeType* const type = schema_->node_type(table);
+    if (type == nullptr) return false;
+    const auto root = store_.roots.get();
+    const commit::DomainView entries(root->view(), series::kDomain, root->position);
+    const std::string node = type->is_schemaless ? id : type->name + ':' + id;
+    BRAID_ASSIGN(const std::vector<std::string> names, entries.scopes());
+    for (const std::string& name : names) {
+      BRAID_ASSIGN(const auto summary, series::StoredSeries(entries, name, node).summary());
+      if (summary.points > 0) return may_have_ended_hidden(rules, *root, {type, false}, id);
+    }
+    return false;
+  }
+
   /// The positions of the rows that have this label or type.
   Result<std::vector<std::size_t>> rows_named(std::string_view name,
                                               std::span<const Row> rows) const {
@@ -215,10 +248,15 @@ class RowFilterCache : public std::enable_shared_from_this<RowFilterCache> {
 };
 
 CallerRules PolicyFilter::rules_in(const history::Store& store, RowFilterCache& cache) const {
-  return {store, shared_from_this(), [this, &cache](const table::SchemaVersion& version) {
-            return version.schema() == schema_ ? shared_from_this()
-                                               : cache.get(store_, policy_, version);
-          }};
+  const auto of_schema = [this, &cache](const table::SchemaVersion& version) {
+    return version.schema() == schema_ ? shared_from_this() : cache.get(store_, policy_, version);
+  };
+  const auto reads = [of_schema](const table::SchemaVersion& version, TableId table,
+                                 std::span<const table::CellName> cells) {
+    return std::static_pointer_cast<const PolicyFilter>(of_schema(version))
+        ->reads_any(table, cells);
+  };
+  return {store, shared_from_this(), of_schema, reads};
 }
 
 std::shared_ptr<const table::RowFilter> PolicyFilter::for_image(
@@ -233,9 +271,11 @@ std::shared_ptr<const table::RowFilter> PolicyFilter::for_image(
 Result<bool> PolicyFilter::withholds(const table::Image& image, TableId table,
                                      std::string_view id) const {
   if (!rules_) return rules_.error();
-  if (image.branch() == manifest::kMainIncarnation) return false;
   const std::shared_ptr<RowFilterCache> cache(cache_);
-  return cache->withheld().would_withhold(rules_in(store_, *cache), image, table, id);
+  const CallerRules rules = rules_in(store_, *cache);
+  BRAID_ASSIGN(const bool inherits, inherits_hidden_series(rules, table, std::string(id)));
+  if (inherits || image.branch() == manifest::kMainIncarnation) return inherits;
+  return cache->withheld().would_withhold(rules, image, table, id);
 }
 
 }  // namespace

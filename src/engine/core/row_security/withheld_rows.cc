@@ -110,13 +110,19 @@ std::vector<JudgingBranch> judges_of(const manifest::Root& root, const table::Im
   return judges;
 }
 
-/// Equal for images that differ only in how far they follow their first branch.
+/// Equal for images that differ only in how far they follow their first branch. It changes with
+/// each cleanup, so that no server answers from versions that another one cannot read.
 std::string lineage_key(const CallerRules& rules, const manifest::Root& root,
-                        const std::vector<JudgingBranch>& judges) {
+                        const schema::Schema& schema, const std::vector<JudgingBranch>& judges) {
   std::string key = fmt::format("{} {}", fmt::ptr(rules.own.get()), root.layers->erased_at().value);
   for (const JudgingBranch& judge : judges) {
     key += fmt::format(" {}:{}", judge.branch.value,
                        &judge == &judges.front() ? 0 : judge.since.value);
+    for (const schema::TypeRef type : schema::types_of(schema)) {
+      if (!rules.own->has_rules(type->id)) continue;
+      for (const table::Gap& gap : root.layers->of(type->id, judge.branch).expired())
+        key += fmt::format(",{}-{}", gap.after.value, gap.until.value);
+    }
   }
   return key;
 }
@@ -327,7 +333,7 @@ FilterPointer WithheldRows::filter_for(const CallerRules& rules, const table::Im
   if (main.since == head && main.latest == head &&
       std::ranges::count_if(next.judges, &JudgingBranch::matters) == 1)
     return rules.own;
-  const std::string lineage = lineage_key(rules, *root, next.judges);
+  const std::string lineage = lineage_key(rules, *root, image.schema(), next.judges);
   std::string key = fmt::format("{}@{}", lineage, head.value);
   auto known = states_.get(key);
   if (known && std::ranges::equal(known->judges, next.judges, {}, &JudgingBranch::latest,
@@ -360,7 +366,7 @@ Result<bool> WithheldRows::would_withhold(const CallerRules& rules, const table:
   const auto root = rules.store.roots.get();
   std::vector<JudgingBranch> judges = judges_of(*root, image, root->position);
   if (judges.size() == 1) return false;
-  const auto known = states_.get(lineage_key(rules, *root, judges));
+  const auto known = states_.get(lineage_key(rules, *root, image.schema(), judges));
   const schema::TypeRef type{table::type_of(image.schema(), table),
                              image.schema().edge_type(table) != nullptr};
   const std::string name(id);

@@ -16,6 +16,7 @@
 #include "engine/data/review/approvers.h"
 #include "engine/data/review/assessments.h"
 #include "engine/data/review/checks.h"
+#include "engine/data/review/queue_sight.h"
 #include "engine/data/review/queue_turn.h"
 #include "engine/data/review/request_blockers.h"
 #include "engine/data/review/source_settings.h"
@@ -57,9 +58,9 @@ bool is_lasting(const Error& error) {
 
 class MergeQueue {
  public:
-  /// `graph` has the queue's own authority.
-  MergeQueue(Graph graph, engine::GraphCore& core)
-      : graph_(std::move(graph)), permit_(graph_), core_(core) {
+  /// `graph` has the queue's own authority. `caller`, who advances the queue, may be null.
+  MergeQueue(Graph graph, engine::GraphCore& core, const Caller* caller)
+      : graph_(std::move(graph)), permit_(graph_), core_(core), caller_(caller) {
     options_.actor = kQueueActor;
   }
 
@@ -328,6 +329,10 @@ class MergeQueue {
                  merge::standing_objection(store, *target.root, present.request));
     outcome_ = {Outcome::Kind::kReferred, objection ? domain::reason_of(*objection) : "approvals"};
     if (objection) return std::string();
+    BRAID_ASSIGN(const QueueSight sight,
+                 judge_sight(core_, caller_, store, target, present.request, planned));
+    if (sight == QueueSight::kUnknown) outcome_ = {Outcome::Kind::kStays};
+    if (sight != QueueSight::kMayPass) return std::string();
     for (const Check& condition : present.protection->conditions) {
       if (condition.name == kAdditions) {
         BRAID_ASSIGN(const bool adds, merge::only_adds(store, target, planned));
@@ -356,6 +361,7 @@ class MergeQueue {
   const Graph graph_;
   const engine::Permit permit_;
   engine::GraphCore& core_;
+  const Caller* const caller_;
   WriteOptions options_;
   // The request that is being decided, and the position at which it was written.
   QueueTurn* turn_ = nullptr;
@@ -378,7 +384,8 @@ Status advance_queue(const Graph& graph) {
     if (changed.empty() && first == 0) return Unit{};
     auto caller = std::make_shared<Caller>();
     if (permit.caller() != nullptr) caller->may_review = permit.caller()->may_review;
-    return MergeQueue(engine::Handles::graph(core.shared_from_this(), std::move(caller)), core)
+    return MergeQueue(engine::Handles::graph(core.shared_from_this(), std::move(caller)), core,
+                      permit.caller().get())
         .run();
   });
 }

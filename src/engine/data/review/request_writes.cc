@@ -24,6 +24,14 @@ Status require_text(std::string_view text, const std::string& field) {
   return Error(ErrorCode::bad_request, "the " + field + " is empty").with("field", field);
 }
 
+/// For domain::note_opener(). `caller` may be null.
+void describe_opener(const Caller* caller, Value::Object& arguments) {
+  if (caller == nullptr) return;
+  if (caller->rows != nullptr) columnar::append_field(arguments, "restricted", true);
+  if (caller->describe_identity)
+    columnar::append_field(arguments, "identity", caller->describe_identity());
+}
+
 /// One write to a request, by a caller who may read it.
 struct RequestWrite {
   const engine::Permit& permit;
@@ -170,7 +178,8 @@ Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal, const WriteOp
           .with("remedy", "make the change on a new branch, and name that as the source");
     }
     BRAID_ASSIGN(const auto root, core.root());
-    const auto check_branches = [&](Value::Object& /*arguments*/) -> Status {
+    const auto check_branches = [&](Value::Object& completed) -> Status {
+      describe_opener(permit.caller().get(), completed);
       BRAID_ASSIGN(const auto* const source, history::find_branch(*root, proposal.source));
       BRAID_ASSIGN(const auto* const target, history::find_branch(*root, proposal.target));
       if (root->catalogs->schema_at(source->catalog).is_schemaless() ==

@@ -5,8 +5,10 @@
 #include "engine/statements/procedures/graph_procedure.h"
 #include "engine/statements/stored_rows.h"
 #include "query/gds/procedures.h"
+#include "storage/table/row_filter.h"
 #include "txn/commit/branch_change.h"
 #include "txn/history/ancestry.h"
+#include "txn/history/branches.h"
 
 namespace braid::engine {
 namespace {
@@ -43,6 +45,36 @@ bool is_unreachable(const manifest::Root& latest, const gds::Owner& owner,
   return !commit::check_history(*latest.layers, past) ||
          (is_deleted(own.branch) &&
           manifest::readers_of(latest.branches)[own.branch] < own.position);
+}
+
+/// Whether a row that the caller could see when it made the projection may be hidden from it now.
+Result<bool> may_hold_hidden_row(const history::Store& seen, const manifest::Root& latest,
+                                 const gds::Projection& projection) {
+  const auto* const id = projection.commit.as<std::string>();
+  if (id == nullptr) return false;
+  const Result<history::Revision> commit = history::find_by_prefix(latest, *id);
+  const Result<history::CommitView> view =
+      commit ? history::view_of(seen, latest, *commit) : commit.error();
+  if (view) return view->image.filter()->last_withheld() > projection.last_withheld;
+  const ErrorCode code = view.error().code();
+  if (code == ErrorCode::history_reclaimed || code == ErrorCode::not_found) return true;
+  return view.error();
+}
+
+/// An algorithm's result cannot be traced to its rows, so such a projection ends as a whole.
+Status drop_with_hidden_rows(const history::Store& seen, const manifest::Root& latest,
+                             const gds::Scope& scope) {
+  for (const auto& entry : scope.catalog->entries()) {
+    const gds::Projection& made = *entry.second;
+    if (entry.first.first.actor != scope.owner.actor || made.rules != scope.rules) continue;
+    BRAID_ASSIGN(const bool is_hidden, may_hold_hidden_row(seen, latest, made));
+    BRAID_TRY(seen.poll());
+    if (!is_hidden) continue;
+    scope.catalog->drop_if([&made](const gds::Catalog::Key& /*key*/, const gds::Projection& each) {
+      return each.nodes == made.nodes;
+    });
+  }
+  return Unit{};
 }
 
 /// The route of a statement does not declare these actions, so they are probes.
@@ -114,6 +146,10 @@ Result<gds::Scope> scope_of_statement(runtime::Context& context) {
   scope.catalog->drop_if([&latest](const gds::Catalog::Key& key, const gds::Projection& each) {
     return is_unreachable(*latest, key.first, each);
   });
+  if (context.source.image.is_restricted()) {
+    scope.last_withheld = context.source.image.filter()->last_withheld();
+    BRAID_TRY(drop_with_hidden_rows(history::seen_by(core->store(), caller), *latest, scope));
+  }
   return scope;
 }
 

@@ -19,6 +19,7 @@
 #include "txn/domain/review/objections.h"
 #include "txn/domain/review/request_targets.h"
 #include "txn/domain/review/review_rules.h"
+#include "txn/domain/review/ruled_names.h"
 
 namespace braid::domain {
 namespace {
@@ -48,6 +49,11 @@ class ReviewDecider {
   Result<Value::Object> dispatch() {
     if (operation_.scope != kRequestScope) return change_protection();
     const std::string& name = operation_.operation;
+    if (name == "rules") {
+      emits_event_ = false;
+      BRAID_TRY(decide_rules(operation_, entries_));
+      return Value::Object();
+    }
     emits_event_ = !base::is_one_of(name, {"home", "requeue", "dequeue", "doubt", "postpone"});
     if (name != "home" && name != "requeue") return change_request();
     BRAID_ASSIGN(const manifest::Branch* const branch, branch_named("branch"));
@@ -282,6 +288,7 @@ class ReviewDecider {
     }
     entries_.put(std::string(kLastRequestKey), encode_request_number(std::max(last, number)));
     BRAID_TRY(note_request_target(view_, target->incarnation, std::max(last, number), entries_));
+    BRAID_TRY(note_opener(operation_, number, entries_));
     entries_.put(pair, encode_request_number(number));
     entries_.put(comment_key(number, 0),
                  encode_comment({.by = by_, .text = argument("description")}));
@@ -352,6 +359,7 @@ class ReviewDecider {
   Status end(review::State state) {
     for (const review::Review& each : stored_.reviews)
       BRAID_TRY(forget_identity(each.by.principal));
+    BRAID_TRY(forget_opener(stored_.number, entries_));
     stored_ = present_;
     stored_.state = state;
     stored_.ended = by_;
@@ -462,7 +470,7 @@ class ReviewHandler final : public commit::DomainHandler {
     return validate_required(required);
   }
 
-  // The engine appends `head`, `base` and `identity` later, because they do not
+  // The engine appends `head`, `base`, `identity` and `restricted` later, because they do not
   // identify a retry.
   static Status validate_required(const DomainRequest& request) {
     using enum Parameter::Type;
@@ -515,6 +523,7 @@ class ReviewHandler final : public commit::DomainHandler {
                                        {"closes", kFlag}});
     if (what == "requeue")
       return check_arguments(request, {text("branch"), {"protected_at", kCount}});
+    if (what == "rules") return check_arguments(request, {{"types", kBytes, kTransactionBytesMax}});
     if (what == "home") return check_arguments(request, {text("branch")});
     if (what == "unprotect") return check_arguments(request, {text("branch")});
     if (what != "protect") return unknown_operation(request);
