@@ -1,142 +1,207 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Joins, cleanup, projections and time series reveal no hidden row, and lose no visible one."""
+"""Two graphs that differ only in hidden rows give a restricted agent the same review."""
 
+import json
+import os
+import random
+import re
 import unittest
+from collections.abc import Iterator
 
-from hidden_case import KEY, HiddenCase
+from identity_case import IdentityCase
+from restricted_review_test import CANARY, HIDDEN_ROW, policy
+from signing import identities
 
-OWNER = "row.owner = $actor"
-HERS = "CREATE (:Doc {name: 'a', owner: 'ann'})"
-
-
-class Joins(HiddenCase):
-    def merge_verdict(self):
-        self.draft("lead", "draft", "CREATE (:Doc {name: 'a', text: 'verdict'})")
-        self.run_as("lead", "merge", "draft")
-        self.assertEqual((self.texts("ann"), self.texts("lead")), ([None], ["verdict", None]))
-
-    def test_a_row_from_a_graph_with_one_branch_gets_no_hidden_value(self):
-        self.start(OWNER, KEY)
-        self.write("ann", HERS)
-        self.merge_verdict()
-
-    def test_a_row_whose_write_has_expired_gets_no_hidden_value(self):
-        self.start(OWNER, KEY)
-        self.write("ann", HERS)
-        self.expire()
-        self.run_as("lead", "verify")
-        self.restart()
-        self.merge_verdict()
-
-    def test_a_row_that_is_older_than_the_rules_gets_no_hidden_value(self):
-        self.start(OWNER, KEY, HERS)
-        self.merge_verdict()
-
-    def test_a_merge_on_the_directory_gives_it_none_either(self):
-        self.start(OWNER, KEY, HERS)
-        self.draft("lead", "draft", "CREATE (:Doc {name: 'a', text: 'verdict'})")
-        self.server.stop()
-        self.local("merge", "draft")
-        self.launch()
-        self.assertEqual(self.texts("ann"), [None])
-
-    def test_rows_with_the_same_readers_join_whoever_wrote_them(self):
-        self.start("row:Shared", KEY, "CREATE (:Doc:Shared {name: 'old'})")
-        self.write("ann", "CREATE (:Doc:Shared {name: 'expired'})")
-        self.expire()
-        self.draft("bob", "draft", "UNWIND ['old', 'expired', 'ann', 'lead'] AS name "
-                                   "CREATE (:Doc:Shared {name: name, text: name})")
-        for actor in "ann", "lead":
-            self.write(actor, f"CREATE (:Doc:Shared {{name: '{actor}'}})")
-        self.run_as("lead", "merge", "draft")
-        self.assertEqual(self.texts("ann"), ["ann", "expired", "lead", "old"])
+SEEDS = range(int(os.environ.get("BRAID_REVIEW_SEEDS", "4")))
+SCHEMA = """
+node Topic { name: String  rank: I64?  note: String? }
+node Doc { name: String @index  owner: String  code: String? @unique  rank: I64?  note: String? }
+edge About: Doc -> Topic { note: String? }
+edge Link: Topic -> Topic { owner: String  note: String? }
+"""
+RULES = policy(Doc="row.owner = $actor", Link="row.owner = $actor")
+TOPICS = [f"t{i}" for i in range(5)]
+Step = tuple[str, dict]
 
 
-class Cleanup(HiddenCase):
-    schema = "schemaless"
-
-    def test_a_tag_shows_the_same_rows_after_a_cleanup_and_a_restart(self):
-        self.start(OWNER, "UNWIND ['edited', 'hidden', 'kept', 'plain', 'returned'] AS name "
-                          "CREATE (:Doc {name: name, text: name, owner: 'ann'})",
-                   schema=self.schema)
-        self.run_as("lead", "tag create", "audit")
-        for name, change in [("kept", "text = 'x'"), ("edited", "text = 'x'"),
-                             ("hidden", "owner = 'lead'"), ("returned", "owner = 'lead'"),
-                             ("returned", "owner = 'ann'")]:
-            self.write("lead", f"MATCH (d:Doc {{name: '{name}'}}) SET d.{change}")
-        expected = ["edited", "kept", "plain", "returned"]
-        for names in ["edited", "hidden"], ["plain", "returned"]:
-            self.write("lead", f"MATCH (d:Doc) WHERE d.name IN {names} DELETE d")
-            self.assertEqual(self.texts("ann", snapshot="audit"), expected)
-            self.expire()
-            self.assertEqual(self.texts("ann", snapshot="audit"), expected)
-            self.restart()
-            self.assertEqual(self.texts("ann", snapshot="audit"), expected)
-        self.run_as("lead", "verify")
-
-    def test_a_restart_does_not_change_the_answer_for_a_version_that_cannot_be_judged(self):
-        self.start("row.owner <> 'lead'", "CREATE (:Doc {name: 'a', text: 'a', owner: 'ann'})",
-                   schema=self.schema)
-        self.run_as("lead", "tag create", "audit")
-        self.write("lead", "MATCH (d:Doc) SET d.owner = 'bob'")
-        self.write("lead", "MATCH (d:Doc) DELETE d")
-        self.assertEqual(self.texts("ann", snapshot="audit"), ["a"])
-        self.expire()
-        self.assertEqual(self.texts("ann", snapshot="audit"), [])
-        self.restart()
-        self.assertEqual(self.texts("ann", snapshot="audit"), [])
+def node(label: str, row: str, **data: object) -> dict:
+    return {"type": label, "id": row, "data": data}
 
 
-class TypedCleanup(Cleanup):
-    schema = "node Doc { name: String @key  text: String  owner: String }  node Other { n: I64? }"
+def edge(label: str, row: str, source: str, target: str, **data: object) -> dict:
+    return {"edge": label, "id": row, "from": source, "to": target, "data": data}
 
 
-class Projections(HiddenCase):
-    def test_a_projection_ends_when_a_row_is_hidden_and_not_when_one_is_deleted(self):
-        self.start(OWNER, "UNWIND [1, 2, 3] AS n CREATE (:Doc {n: n, owner: 'ann'})")
-        self.run_as("lead", "branch create", "fork")
-        project = "CALL gds.graph.project('g', {Doc: {properties: 'n'}}, '*') YIELD nodeCount"
-        exists = "RETURN gds.graph.exists('g')"
-        users = [("ann", "main"), ("ann", "fork"), ("lead", "main")]
-        for actor, branch in users:
-            self.assertEqual(self.values(actor, project, branch=branch), [3])
-        self.write("lead", "MATCH (d:Doc {n: 1}) DELETE d")
-        self.assertEqual([self.values(a, exists, branch=b) for a, b in users], [[True]] * 3)
-        self.write("lead", "MATCH (d:Doc {n: 2}) SET d.owner = 'lead'")
-        self.assertEqual([self.values(a, exists, branch=b) for a, b in users],
-                         [[False], [False], [True]])
-        for branch, count in ("main", 1), ("fork", 2):
-            self.assertEqual(self.values("ann", project, branch=branch), [count])
-            self.assertEqual(self.values("ann", exists, branch=branch), [True])
+def lines(rows: list[dict]) -> list[str]:
+    return ["\n".join(map(json.dumps, rows))]
 
 
-class Deletions(HiddenCase):
-    def test_a_restricted_actor_cannot_delete_the_commit_that_hides_a_row_in_its_fork(self):
-        self.start(OWNER, "CREATE (:Other)")
-        self.draft("lead", "theirs", "CREATE (:Doc {text: 'a', owner: 'ann'})")
-        self.run_as("ann", "branch create", "fork", "--from", "theirs")
-        self.write("lead", "MATCH (d:Doc) SET d.owner = 'lead'", "theirs")
-        self.assertIn("denied", self.run_as("ann", "branch delete", "theirs", "--yes", status=1))
-        self.run_as("lead", "tag create", "last", "--from", "theirs")
-        self.run_as("ann", "branch delete", "theirs", "--yes")
-        self.assertIn("denied", self.run_as("ann", "tag delete", "last", status=1))
-        self.assertEqual(self.texts("ann", branch="fork"), [])
-        self.run_as("ann", "branch delete", "fork", "--yes")
-        self.run_as("ann", "tag delete", "last")
+def visible_base() -> list[dict]:
+    return ([node("Topic", name, name=name, rank=0) for name in TOPICS]
+            + [node("Doc", f"d{i}", name=f"d{i}", owner="ann", rank=0) for i in range(3)]
+            + [edge("About", f"a{i}", f"d{i}", f"t{i + 1}") for i in range(3)])
 
 
-class Series(HiddenCase):
-    def test_a_new_node_does_not_inherit_the_series_of_a_hidden_one(self):
-        self.start(OWNER, "CREATE (:Doc {name: 'a', owner: 'ann'}), (:Doc {name: 'b', owner: 'x'})",
-                   schema="node Doc { name: String @key  owner: String }")
-        for node in "Doc:a", "Doc:b":
-            self.run_as("lead", "series append", "views", "--node", node, "--value", "7")
-        self.write("lead", "MATCH (d:Doc) DELETE d")
-        refusal = self.write("ann", "CREATE (:Doc {name: 'b', owner: 'ann'})", status=409)
-        self.assertEqual(refusal["code"], "key_conflict")
-        self.write("ann", HERS)
-        self.assertEqual(self.values("ann", "MATCH (d:Doc) CALL series.range(d, 'views') "
-                                            "YIELD value RETURN value"), [7])
+def visible_work(pick: random.Random, side: str) -> tuple[list[dict], list[str]]:
+    """New rows and statements. The two sides choose from the same names, codes and edges."""
+    rows = [node("Doc", f"{side}{i}", name=f"new{i}", owner="ann",
+                 **({"code": f"c{i}"} if pick.random() < 0.6 else {})) for i in range(3)]
+    rows += [edge("Link", f"{side}-link{i}", "t1", name, owner="ann")
+             for i, name in enumerate(pick.sample(TOPICS[2:], 2))]
+    rows.append(edge("About", f"{side}-about", f"{side}0", pick.choice(TOPICS[1:])))
+    statements = [f"MATCH (n) WHERE id(n) IN {pick.sample([*TOPICS, 'd0', 'd1', 'd2'], 4)} "
+                  f"SET n.rank = {pick.randrange(1, 4)}, n.note = '{side}'",
+                  f"MATCH (n) WHERE id(n) = '{pick.choice(['t0', 'd2'])}' DETACH DELETE n"]
+    return rows, statements
+
+
+def hidden_rows(pick: random.Random, stage: str, topics: list[str], codes: list[str]) -> list[dict]:
+    """They repeat the names and edges of visible rows, some beyond the limits of the searches."""
+    count = pick.choice([1, 3, 70, 600])
+    common = pick.choice(["new0", "new1", "new2"])
+    docs = [node("Doc", f"{CANARY}-{stage}{i}", name=f"new{i}" if i < 3 else common, owner="bob",
+                 note=CANARY, code=codes[i] if i < len(codes) else f"{stage}{i}")
+            for i in range(count)]
+    return (docs + [edge("About", f"{doc['id']}-about", doc["id"], pick.choice(topics))
+                    for doc in docs]
+            + [edge("Link", f"{CANARY}-{stage}-link{i}", "t1", pick.choice(topics), owner="bob")
+               for i in range(count)])
+
+
+def review_steps(pick: random.Random, source: str, target: str, number: int) -> Iterator[Step]:
+    both, request = {"source": source, "into": target}, {"request": number}
+    looks: list[Step] = [
+        ("request/show", request), ("request/check", request), ("request/list", {}),
+        ("diff", {"a": target, "b": source, "merge_base": True}), ("log", {"branch": source}),
+        ("query", {"query": f"CALL braid.request.check({number})"}), ("mcp", request)]
+    yield "request/open", both | {"title": "t"}
+    yield from looks
+    for row in ("absent", f"{CANARY}-base0", f"{CANARY}-later0"):
+        yield "branch/discard", both | {"node": ["Doc", row]}
+        yield "branch/join", both | {"node": ["Doc", "own1", row]}
+    yield "branch/discard", both | {"node": ["Topic", pick.choice(TOPICS)], "property": ["note"]}
+    yield "branch/discard", both | {"node": ["Doc", pick.choice(["own2", "d2"])]}
+    yield "branch/join", both | {"edges": True, "dry_run": True}
+    if pick.random() < 0.6:
+        yield "branch/join", both | {"edges": True, "idempotency_key": f"join-{source}"}
+    yield "request/check", request
+    yield "request/update", request
+    update = request | {"strategy": pick.choice(["ours", "theirs"]),
+                        "idempotency_key": f"update-{source}"}
+    yield from [("request/update", update)] * 2
+    yield "show", {"commit": source}
+    yield from looks
+    yield "branch/conflicts", {"into": source}
+    yield "branch/resolve", {"into": source, "conflict": "0" * 12, "ours": True}
+    yield "branch/merge", both
+    yield "request/close", request
+
+
+def comparable(text: str) -> str:
+    """Without what differs between any two graphs: ids, pseudonyms, times and commit counts."""
+    text = re.sub(r"\b[0-9A-HJKMNP-TV-Z]{26}\b|principal:[0-9a-z:]+|\b[0-9a-f]{32,}\b", "ID", text)
+    text = re.sub(r'("(next_)?(position|sequence|version)\\?": ?)\d+', r"\1", text)
+    return re.sub(r"\d{4}-\d\d-\d\d[T ][\d:.]+|\b\d{13}\b|\bg[12]\b", "", text)
+
+
+class Schemaless(IdentityCase):
+    def initialise(self) -> None:
+        self.braid("init --schemaless")
+        self.braid("mutate -e", "CREATE CONSTRAINT FOR (d:Doc) REQUIRE d.code IS UNIQUE")
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.graphs = [self.folder / "g1", self.folder / "g2"]
+        for graph in self.graphs:
+            self.graph = graph
+            self.initialise()
+        self.configure(**identities(admin={}, ann={}))
+        self.serve("--identities", "identities.yaml", "--policy",
+                   self.write_file("policy.yaml", RULES), graphs=self.graphs)
+
+    def answer(self, actor: str, path: str, fields: dict) -> tuple[int, str]:
+        if path == "mcp":
+            response = self.request("POST", "/mcp", {
+                "jsonrpc": "2.0", "id": 1, "method": "tools/call",
+                "params": {"name": "request_check",
+                           "arguments": fields | {"graph": self.graph.name}}},
+                {"Accept": "application/json, text/event-stream"}, f"token-{actor}")
+            self.assertRegex(response.body.decode(), f"blockers|{HIDDEN_ROW}")
+        else:
+            response = self.server.request(*self.command(path, **fields).with_token(actor))
+        return response.status, response.body.decode()
+
+    def must(self, actor: str, path: str, /, **fields: object) -> dict:
+        status, body = self.answer(actor, path, fields)
+        self.assertEqual(status, 200, (path, body))
+        return json.loads(body)
+
+    def build_target(self, seed: int, world: int, target: str, source: str) -> None:
+        """Every commit also changes a visible row, because the log shows that it happened."""
+        is_entangled = seed % 2 == 1
+        pick = random.Random(2 * seed + world)
+        topics = TOPICS if is_entangled and pick.random() < 0.7 else TOPICS[1:]
+        codes = pick.sample(["c0", "c1", "c2"], 1) if is_entangled else []
+        base = hidden_rows(pick, "base", TOPICS[1:], []) if world or seed % 4 else []
+        self.must("admin", "branch/create", name=target)
+        self.must("admin", "load", branch=target, data=lines(visible_base() + base))
+        self.must("ann", "branch/create", name=source, **{"from": target})
+        rows, statements = visible_work(random.Random(f"other{seed}"), "other")
+        codes = [code for code in codes if code not in str(rows)]
+        later = hidden_rows(pick, "later", topics, codes) if base else []
+        self.must("admin", "load", branch=target, data=lines(rows + later))
+        chosen = f"(d:Doc {{owner: 'bob'}}) WHERE id(d) ENDS WITH 'base{pick.randrange(3)}'"
+        for rank, change in enumerate((f"SET d.rank = {world}", "DETACH DELETE d"), 5):
+            self.must("admin", "mutate", branch=target, query="MATCH (t:Topic {name: 't4'}) "
+                      f"SET t.rank = {rank} WITH t MATCH {chosen} {change}")
+            chosen = chosen.replace("base", pick.choice(["base1", "later"]))
+        for statement in statements:
+            self.must("admin", "mutate", branch=target, query=statement)
+        if seed % 4 >= 2:
+            self.must("admin", "optimize")
+
+    def hidden_of(self, branch: str) -> list:
+        return [self.must("admin", "query", branch=branch, query=f"MATCH {pattern} WHERE id(x) "
+                          f"STARTS WITH '{CANARY}' RETURN x ORDER BY id(x)")["rows"]
+                for pattern in ("(x)", "()-[x]->()")]
+
+    def review(self, seed: int, world: int) -> list[tuple[Step, int, str]]:
+        self.graph = self.graphs[world]
+        source, target = f"source{seed}", f"target{seed}"
+        self.build_target(seed, world, target, source)
+        pick = random.Random(seed)
+        rows, statements = visible_work(pick, "own")
+        steps = [("load", {"branch": source, "data": lines(rows)}),
+                 *(("mutate", {"branch": source, "query": each}) for each in statements),
+                 *review_steps(pick, source, target, seed + 1)]
+        answers = []
+        for path, fields in steps:
+            status, body = self.answer("ann", path, fields)
+            if CANARY not in str(fields):
+                self.assertNotIn(CANARY, body, (seed, path))
+            if (path, status) == ("request/update", 200):
+                self.assertEqual(self.hidden_of(source), self.hidden_of(target))
+            answers.append(((path, fields), status, comparable(body)))
+        return answers
+
+    def test_hidden_rows_change_no_answer_but_the_refusal(self) -> None:
+        for seed in SEEDS:
+            is_refused = False
+            for first, second in zip(self.review(seed, 0), self.review(seed, 1), strict=True):
+                (path, fields), status, body = first
+                self.assertNotEqual(status, 400, body)
+                if HIDDEN_ROW in body + second[2]:
+                    self.assertEqual(seed % 2, 1, (seed, path, fields))
+                    is_refused = True
+                    if path.endswith(("update", "join", "discard")) and first != second:
+                        break  # the sources differ from here on
+                elif not (is_refused and path == "request/list"):  # a refusal empties its cells
+                    self.assertEqual(first, second, f"seed {seed}")
+
+
+class Typed(Schemaless):
+    def initialise(self) -> None:
+        self.braid("init --schema", self.write_file("schema.pg", SCHEMA))
 
 
 if __name__ == "__main__":
