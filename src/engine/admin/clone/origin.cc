@@ -16,6 +16,7 @@
 #include "txn/clone/received_write.h"
 #include "txn/clone/sent_writes.h"
 #include "txn/commit/clone_state.h"
+#include "txn/history/picks.h"
 
 namespace braid {
 namespace engine {
@@ -36,15 +37,6 @@ struct Download {
   CommitView to;
   clones::Contents contents = clones::Contents::kRowsAndSuccessors;
 };
-
-/// It keeps the time of the id, and replaces the rest by a hash.
-CommitId id_of_pick(CommitId id) {
-  constexpr std::size_t kTimeBytes = 6;
-  const base::Digest digest = base::sha256({"braid pick\n", id.to_string()});
-  const auto rest = std::span(id.ulid.bytes).subspan(kTimeBytes);
-  std::copy_n(digest.begin(), rest.size(), rest.begin());
-  return id;
-}
 
 class OriginCall {
  public:
@@ -169,7 +161,7 @@ class OriginCall {
       for (bool is_used = true; is_used;) {
         BRAID_ASSIGN(const bool is_merged, twins_.contains(request_.branch, id));
         if (is_merged) reply_.merged = reply_.picks.size() + 1;
-        id = id_of_pick(id);
+        id = history::id_of_rebased(id);
         BRAID_ASSIGN(is_used, knows(id));
       }
       reply_.picks.push_back(id);
@@ -190,7 +182,7 @@ class OriginCall {
           return !is_done;
         }
       }
-      id = id_of_pick(id);
+      id = history::id_of_rebased(id);
       BRAID_ASSIGN(is_used, knows(id));
     }
     return false;
