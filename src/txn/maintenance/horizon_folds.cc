@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "storage/fragments/chunk_store.h"
 #include "storage/state/keys.h"
 #include "storage/table/piece_writer.h"
@@ -38,19 +39,20 @@ Result<std::vector<std::uint32_t>> deleted_ordinals(const table::FragmentSource&
 
 /// Old versions share their files: a compaction for each of them would copy the same rows.
 table::FoldOptions for_old_version(table::FoldOptions options) {
-  constexpr std::uint64_t kCopiedRowsMax = 1'024;
+  constexpr env::Cap kCopiedRowsMax{1'024, 2, env::Beyond::kSpills};
   options.live_percent_min = 0;
-  options.small_rows = std::min(options.small_rows, kCopiedRowsMax);
+  options.small_rows = std::min(options.small_rows, kCopiedRowsMax());
   return options;
 }
 
 std::vector<HorizonFolds::Folds> split_into_records(const HorizonFolds::Folds& folds) {
-  constexpr std::size_t kRecordBytesMax = std::size_t{512} << 10;  // it must fit a commit group
+  constexpr env::Cap kRecordBytesMax{std::size_t{512} << 10, 200,
+                                     env::Beyond::kSpills};  // it must fit a commit group
   std::vector<HorizonFolds::Folds> records;
   std::size_t record_bytes = 0;
   for (const auto& fold : folds) {
     const std::size_t bytes = table::encode_folds({fold}).size();
-    if (records.empty() || record_bytes + bytes > kRecordBytesMax) {
+    if (records.empty() || record_bytes + bytes > kRecordBytesMax()) {
       records.emplace_back();
       record_bytes = 0;
     }

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "base/env/cap.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
 #include "storage/table/effects.h"
@@ -61,17 +62,17 @@ class RemovalKeeper {
     const std::string prefix = state::row_prefix(floor_.table, floor_.branch);
     // The log is not appended to during a scan.
     for (std::optional<std::string> from = prefix; from;) {
-      constexpr std::size_t kKeysPerScan = 8'192;
+      constexpr env::Cap kKeysPerScan{8'192, 2, env::Beyond::kSpills};
       std::vector<std::string> keys;
       const auto note = [&](std::string_view key, std::string_view value) {
         const Position written =
             state::position_of_suffix(key.substr(key.size() - state::kVersionSuffixBytes));
         if (const auto row = table::decode_row_value(value); row && !*row && expires(written))
           keys.emplace_back(key);
-        return keys.size() < kKeysPerScan;
+        return keys.size() < kKeysPerScan();
       };
       BRAID_TRY(index_.root().view().uncached().scan(*from, prefix, note));
-      from = keys.size() < kKeysPerScan ? std::nullopt : std::optional(keys.back() + '\0');
+      from = keys.size() < kKeysPerScan() ? std::nullopt : std::optional(keys.back() + '\0');
       for (const std::string& key : keys) {
         BRAID_ASSIGN(const state::RowKey row, state::decode_row_key(key));
         BRAID_TRY(add(row.id, row.position));

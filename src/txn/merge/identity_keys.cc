@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/env/cap.h"
 #include "base/value/derived_id.h"
 #include "base/value/value_codec.h"
 #include "braid/review_types.h"
@@ -20,7 +21,7 @@ namespace braid::merge {
 namespace {
 
 /// More rows with one key are not compared. They conflict as two do.
-constexpr std::size_t kKeyHoldersMax = 64;
+constexpr env::Cap kKeyHoldersMax{64, 4, env::Beyond::kConflicts};
 
 bool has_key(const schema::RecordType& type, const table::DeclaredKey& key,
              const table::RowImage& row, const std::vector<Value>& values) {
@@ -109,29 +110,32 @@ Result<IdentityJoins::Rows> IdentityJoins::holders_of(Side side, const MergedTab
   const schema::TypeRef others = table.slot().types[other];
   const auto values = table::key_values(type, key, own);
   if (!values) return Rows();
-  BRAID_ASSIGN(const Rows stored,
-               others.is_edge ? parallel_edges(side, table, own)
-                              : holders_[other]->find(others, key, *values, kKeyHoldersMax));
-  std::set<std::string> ids;
-  for (const table::RowImage& each : stored) ids.insert(each.id);
-  if (earlier_ != nullptr) {  // the index has the stored ids
-    for (const commit::JoinedRow& each : earlier_->renamed()) {
-      if (each.table == others->id && ids.contains(each.earlier_id)) ids.insert(each.id);
+  // Only the rows that keep the key count against the cap.
+  for (std::size_t wanted = kKeyHoldersMax();; wanted *= 2) {
+    BRAID_ASSIGN(const Rows stored, others.is_edge
+                                        ? parallel_edges(side, table, own)
+                                        : holders_[other]->find(others, key, *values, wanted));
+    std::set<std::string> ids;
+    for (const table::RowImage& each : stored) ids.insert(each.id);
+    if (earlier_ != nullptr) {  // the index has the stored ids
+      for (const commit::JoinedRow& each : earlier_->renamed()) {
+        if (each.table == others->id && ids.contains(each.earlier_id)) ids.insert(each.id);
+      }
     }
+    Rows found;
+    for (const std::string& id : ids) {
+      BRAID_ASSIGN(MaybeRow holder, row(other, table, id));
+      BRAID_ASSIGN(const MaybeRow here, row(side, table, id));
+      BRAID_ASSIGN(const MaybeRow base, here ? base_row(side, table, id) : MaybeRow());
+      // A row whose key this side has changed will not keep it.
+      const bool keeps_key =
+          !here || has_key(type, key, *here, *values) ||
+          (base && table::key_values(type, key, *base) == table::key_values(type, key, *here));
+      if (holder && has_key(*others.record, key, *holder, *values) && keeps_key)
+        found.push_back(*std::move(holder));
+    }
+    if (others.is_edge || stored.size() < wanted || found.size() >= kKeyHoldersMax()) return found;
   }
-  Rows found;
-  for (const std::string& id : ids) {
-    BRAID_ASSIGN(MaybeRow holder, row(other, table, id));
-    BRAID_ASSIGN(const MaybeRow here, row(side, table, id));
-    BRAID_ASSIGN(const MaybeRow base, here ? base_row(side, table, id) : MaybeRow());
-    // A row whose key this side has changed will not keep it.
-    const bool keeps_key =
-        !here || has_key(type, key, *here, *values) ||
-        (base && table::key_values(type, key, *base) == table::key_values(type, key, *here));
-    if (holder && has_key(*others.record, key, *holder, *values) && keeps_key)
-      found.push_back(*std::move(holder));
-  }
-  return found;
 }
 
 Result<MaybeRow> IdentityJoins::heir_of_key(Side side, const MergedTable& table,

@@ -120,6 +120,17 @@ class Queries(CapsCase):
 
 
 class Joins(CapsCase):
+    def test_a_key_joins_its_one_holder_after_many_others_have_given_it_up(self):
+        self.begin("CREATE CONSTRAINT FOR (c:City) REQUIRE c.name MERGES AS KEY; "
+                   "UNWIND range(1, 300) AS i CREATE (:City {name: 'Porto', i: i})")
+        self.braid("branch create side")
+        self.mutate("side", "MATCH (c:City) SET c.name = 'Porto ' + toString(c.i)")
+        for branch in ("main", "side"):
+            self.mutate(branch, f"CREATE (:City {{name: 'Porto', {branch}: true}})")
+        self.merge("side")
+        self.assertEqual(self.query("MATCH (c:City {name: 'Porto'}) RETURN c.main, c.side"),
+                         [(True, True)])
+
     def test_a_join_pairs_all_of_many_parallel_edges(self):
         self.begin("CREATE (:A), (:B)")
         self.braid("branch create side")
