@@ -147,7 +147,7 @@ class EndpointCheck {
     return Unit{};
   }
 
-  void find(TableId nodes, std::string RowImage::*end_of, std::size_t begin, std::size_t end,
+  void find(TableId nodes, std::string RowImage::* end_of, std::size_t begin, std::size_t end,
             Found& found) const {
     std::array<std::string_view, kBlockRows> ids;
     for (std::size_t at = begin; at < end; ++at) ids[at - begin] = table_.changes[at].row.*end_of;

@@ -69,7 +69,7 @@ Status ChangeCheck::check_uniques(const schema::RecordType& type, const table::R
 
 Status ChangeCheck::check_edge(const schema::EdgeType& type, const table::RowImage* before,
                                const table::RowImage* after) {
-  const auto is_kept = [&](std::string table::RowImage::*end) {
+  const auto is_kept = [&](std::string table::RowImage::* end) {
     return before != nullptr && after != nullptr && before->*end == after->*end &&
            !merged_.alignment(type.id).rechecks_endpoints;
   };

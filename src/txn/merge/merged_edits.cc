@@ -206,7 +206,7 @@ class SentenceMerger {
       for (const Edit& edit : region.edits) add_edit(edit);
     }
     for (; done < base_.size(); ++done) keep(done);
-    const auto blanks = [this](std::string_view SplitText::*part) {
+    const auto blanks = [this](std::string_view SplitText::* part) {
       return texts_[texts_[kOurs].*part == texts_[kBase].*part ? kTheirs : kOurs].*part;
     };
     return std::string(blanks(&SplitText::lead))

@@ -6,12 +6,13 @@ import unittest
 from server_case import ServerCase
 
 # Without one of these flags, an operation does what false asks for.
-OFF_UNLESS_GIVEN = set("""
+FLAG_NAMES = """
     all all_parents allow_empty base64 baseline before_erasure both changes checkpoint columns
     convert dead_letter delete_branch drain dry_run edges exact expect_absent explain follow full
     given_vectors graphql if_exists json_safe_integers keep_both lossy merge_base no_infer on_branch
     orphaned ours partial profile proof raw rejects request reset run run_anyway schemaless skip
-    split stat theirs yes""".split())
+    split stat theirs yes"""
+OFF_UNLESS_GIVEN = set(FLAG_NAMES.split())
 # The tests below give each kind of these as false.
 PAIRED = {"self_approval", "independent", "header", "infer"}
 KEPT_BY_SOURCES = {"create_nodes", "foreign_key", "skip_dangling", "no_header", "skip_hyperedges",
