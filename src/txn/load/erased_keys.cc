@@ -31,6 +31,23 @@ std::uint64_t hash_of_name(std::uint64_t salt, TableId table, std::string_view l
   return base::xxh3_128(std::move(out).take(), salt).low;
 }
 
+/// What stands for the key of a row that has none: its endpoints and all its values.
+std::string key_of_values(const RowFields& row) {
+  std::map<std::string, std::string> values;
+  row.for_each_value([&](const std::string& name, const Value& value) {
+    if (std::string text = table::key_text_of(&value); !text.empty())
+      values.emplace(name, std::move(text));
+  });
+  base::ByteWriter out;
+  out.varint(0);
+  out.bytes(row.endpoints());
+  for (const auto& [name, text] : values) {
+    out.bytes(name);
+    out.bytes(text);
+  }
+  return std::move(out).take();
+}
+
 /// How a file names a row.
 struct KeyedName {
   KeyedName(const schema::Bindings& kinds, const RowFields& row, bool is_edge)
@@ -108,11 +125,20 @@ class ErasedRows {
     return false;
   }
 
+  /// Whether the file has no ids for its rows, so that match_rows() has chosen this row's.
+  bool has_matched_id(const table::RowWrite& row) const {
+    const std::size_t file = load_.rows.file_of(row.ordinal);
+    const PlannedTable* const table = load_.table_in(file);
+    return table != nullptr ? table->has_matched_ids : load_.places[file].has_no_key;
+  }
+
   Result<bool> must_leave(const table::RowWrite& row, table::UnknownEndpoints unknown) {
     const TableId table = row.type->id;
     const std::string id = final_id_of(row);
     const KeyedName name(kinds_, RowFields(row), row.is_edge);
     bool leaves = is_erased(table, name.label, name.key.empty() ? id : name.key);
+    if (!leaves && name.key.empty() && !row.type->is_keyed() && has_matched_id(row))
+      leaves = is_erased(table, name.label, key_of_values(RowFields(row)));
     if (leaves) {
       BRAID_ASSIGN(const bool is_back, is_stored(table, id));
       leaves = !is_back;
@@ -182,8 +208,10 @@ void SuppliedKeys::add_entries(schema::TypeRef type, const table::RowImage& row,
     base::put_big_endian(entry, hash_of_name(salt_, type->id, label, key));
     entries.insert(std::move(entry));
   };
-  const KeyedName name(kinds_, RowFields(*type.record, row), type.is_edge);
+  const RowFields fields(*type.record, row);
+  const KeyedName name(kinds_, fields, type.is_edge);
   add(name.label, name.key.empty() ? row.id : name.key);
+  if (name.key.empty() && !type->is_keyed()) add(name.label, key_of_values(fields));
   if (type.is_edge) return;
   add("", row.id);
   if (name.key.empty()) return;

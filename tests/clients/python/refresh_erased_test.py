@@ -74,6 +74,30 @@ class Erased(RefreshCase):
         self.assertEqual([row[1] for row in self.rows()],
                          ["Ash", "Zebrawood plc", "Cedar", "Damson"])
 
+    def erase_note(self, text):
+        query = f"MATCH (n:Note {{text: '{text}'}}) RETURN elementId(n) LIMIT 1"
+        [(found,)] = self.rows(query)
+        self.graph.command("erase", node=["Note", found.removeprefix("Note:")], yes=True)
+
+    def test_a_row_without_a_key_stays_out_and_its_twin_stays_in(self):
+        notes = "text\nZebrawood\ntwin\ntwin\nOak\nAsh\nElm\n"
+        self.load(notes, "notes.csv", "Note", infer=False)
+        self.graph.execute("MATCH (n:Note {text: 'Zebrawood'}) SET n.text = 'Corrected'")
+        self.erase_note("Corrected")
+        self.erase_note("twin")
+        for _ in range(2):
+            self.refresh(notes + "Yew\n", "notes.csv", "Note")
+            self.assertEqual(self.rows("MATCH (n:Note) RETURN n.text ORDER BY n.text"),
+                             [("Ash",), ("Elm",), ("Oak",), ("Yew",), ("twin",)])
+
+    def test_an_edge_without_a_key_stays_out(self):
+        self.load(SECRET)
+        self.owns(SHARES, mode="append")
+        [(found,)] = self.rows("MATCH ()-[o:Owns {share: 20}]->() RETURN elementId(o)")
+        self.graph.command("erase", edge=["Owns", found.removeprefix("Owns:")], yes=True)
+        self.owns(SHARES + "3,1,40\n")
+        self.assertEqual([row[2] for row in self.rows(OWNS)], [10, 30, 40])
+
     def test_a_bad_row_after_an_erased_one_is_reported_with_its_own_text(self):
         self.load(SECRET)
         self.erase()

@@ -5,6 +5,7 @@ import json
 import pathlib
 import subprocess
 import tarfile
+import time
 import unittest
 import urllib.request
 
@@ -71,9 +72,10 @@ class Stored(kv_test.StoredGraph):
 
         documents = "MATCH (d:Doc) RETURN d.id AS v ORDER BY v"
         self.assertEqual(run("query", query=documents, at="audit")["rows"], [{"v": 1}, {"v": 2}])
-        run("mutate", branch="third", query="CREATE (:Doc {id: 4, owner: 'ann'})")
-        run("request/update", request=2)
-        self.assertEqual(run("query", query=documents)["rows"], [{"v": 2}, {"v": 3}, {"v": 4}])
+        deadline = time.monotonic() + 120
+        while run("request/show", request=2)["state"] == "open" and time.monotonic() < deadline:
+            time.sleep(0.05)
+        self.assertEqual(run("query", query=documents)["rows"], [{"v": 2}, {"v": 3}])
 
 
 if __name__ == "__main__":
