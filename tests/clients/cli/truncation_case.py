@@ -20,8 +20,11 @@ def secret(name):
 
 
 def content_of(path):
-    """The bytes of a file, followed by those of each Zstandard frame in it."""
-    raw = path.read_bytes()
+    return unpacked(path.read_bytes())
+
+
+def unpacked(raw):
+    """These bytes, followed by those of each Zstandard frame in them."""
     parts = [raw.rstrip(b"\0")]
     for match in re.finditer(re.escape(b"\x28\xb5\x2f\xfd"), raw):
         rest = raw[match.start():]
