@@ -73,7 +73,7 @@ class Reports(BranchesCase):
             warnings.simplefilter("always")
             staged.execute("CREATE (:New)")
             staged.execute("MATCH (n:New) SET n.x = 1")
-            staged.execute("MATCH (n) WHERE NOT n:Odl DELETE n")
+            staged.execute("MATCH (n) WHERE n:Odl DELETE n")
         self.assertEqual(["`Odl`" in str(each.message) for each in caught], [True])
 
 

@@ -15,7 +15,8 @@ braid mutate g -e 'CREATE (:Other)'
 braid cleanup g --keep 1 --yes
 
 # A list of erased rows, which the clone has not received.
-braid clone g clone
+mkdir copies
+braid clone g copies/clone
 bob=$(braid query g --format jsonl -e 'MATCH (p:Person) RETURN elementId(p) AS id' | jq -r .id)
 braid erase g --node Person "$bob" --yes
 
@@ -56,4 +57,4 @@ kill $!
 wait
 braid branch protect g main --merge-if additions
 tar czf graph.tar.gz --exclude LOCK --exclude state --exclude readers g
-tar czf clone.tar.gz --exclude LOCK --exclude state --exclude readers clone
+tar czf clone.tar.gz --exclude LOCK --exclude state --exclude readers copies

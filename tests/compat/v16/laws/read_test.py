@@ -47,9 +47,9 @@ class Stored(kv_test.StoredGraph):
         with tarfile.open(HERE / "clone.tar.gz") as stored:
             stored.extractall(self.folder)
         people = "MATCH (n) WHERE n.diagnosis IS NOT NULL RETURN n.name AS v"
-        self.assertEqual(self.values(people, graph="clone"), ["Bob"])
-        self.write("pull", "clone", "--origin", "g")
-        self.assertEqual(self.values(people, graph="clone"), [])
+        self.assertEqual(self.values(people, graph="copies/clone"), ["Bob"])
+        self.write("pull", "copies/clone", "--origin", "g")
+        self.assertEqual(self.values(people, graph="copies/clone"), [])
 
     def test_only_a_server_merges_the_restricted_request_and_the_tag_keeps_its_rows(self):
         self.assertEqual(self.request(2)["state"], "open")
