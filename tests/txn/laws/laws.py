@@ -82,8 +82,8 @@ class Ledger:
     def __init__(self):
         self.held_by = collections.defaultdict(set)
         """The ids of the rows that have had each marker."""
-        self.ends = {}
-        """The endpoints that each edge has had."""
+        self.ends = collections.defaultdict(set)
+        """The pairs of endpoints that each edge has had."""
         self.passed = {actor: set() for actor in RESTRICTED}
         """The markers that have been in a version which passes the actor's rules."""
         self.hidden = {actor: set() for actor in RESTRICTED}
@@ -101,7 +101,8 @@ class Ledger:
         """Takes in the rows of all branches after a step."""
         for rows in branches.values():
             for row in rows.values():
-                self.ends.setdefault(row.id, set()).update(row.ends)
+                if row.ends:
+                    self.ends[row.id].add(frozenset(row.ends))
                 self.names.add(row.name)
                 for marker in row.markers:
                     self.held_by[marker].add(row.id)
@@ -110,7 +111,9 @@ class Ledger:
                     self.passed[actor] |= row.markers
         main = branches["main"]
         for actor in RESTRICTED:
-            gone = main.keys() - seen_by(actor, main).keys()
+            gone = main.keys() - seen_by(actor, main).keys() - self.ends.keys()
+            # mergeNodes may have moved an edge to a visible node on some branch.
+            gone |= {key for key, pairs in self.ends.items() if all(gone & each for each in pairs)}
             self.hidden[actor] = {marker for marker, ids in self.held_by.items()
                                   if marker not in self.passed[actor] or ids <= gone} - self.names
 
@@ -136,7 +139,8 @@ class Ledger:
         return found
 
     def with_edges(self, nodes):
-        return nodes | {key for key, ends in self.ends.items() if ends and ends & nodes}
+        return nodes | {key for key, pairs in self.ends.items()
+                        if any(nodes & each for each in pairs)}
 
     def related(self, row):
         """The rows that an erasure of this one may take along."""
