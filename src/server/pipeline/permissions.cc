@@ -9,6 +9,22 @@
 #include "server/policy/binding.h"
 
 namespace braid::server {
+namespace {
+
+/// Whether the request deletes the actor's own home branch. Whoever may change that branch may
+/// discard it, unless a rule denies the deletion.
+bool may_discard_home(const policy::Policy& rules, const identity::Identity& who,
+                      std::string_view graph, const ActionRequest& request) {
+  if (request.action != Action::kBranchDelete || request.sets_first_fence || who.branch.empty() ||
+      request.target_branch != who.branch ||
+      !rules.check(who, graph, {Action::kChange, who.branch}))
+    return false;
+  const Result<policy::Decision> decision =
+      rules.explain(who, {name_of(request.action), graph, {}, who.branch});
+  return decision && decision->rules.empty() && decision->errors.empty();
+}
+
+}  // namespace
 
 bool Permissions::declares(Action action) const {
   return std::count(route->actions.begin(), route->actions.end(), action) > 0;
@@ -62,10 +78,8 @@ Status Permissions::check_policy(const ActionRequest& request) {
     if (const auto of_server = cluster_.server_policy(who.tenant))
       return of_server->check(who, "", request);
   } else if (rules) {
-    // Whoever may change a home branch may discard it. Its next use makes a new one.
-    const bool discards_home = request.action == Action::kBranchDelete && !who.branch.empty() &&
-                               rules->check(who, graph->name, {Action::kChange, who.branch}).ok();
-    if (!discards_home) BRAID_TRY(rules->check(who, graph->name, request));
+    if (!may_discard_home(*rules, who, graph->name, request))
+      BRAID_TRY(rules->check(who, graph->name, request));
     // The rows that show a rule to be misspelt may have come with the last commit.
     const Status sound = graph->row_rule_check->run(*rules, graph->name, graph->graph);
     if (sound || rules->rows(who, graph->name) == nullptr) return Unit{};

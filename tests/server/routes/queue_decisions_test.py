@@ -157,9 +157,11 @@ class Homes(QueueCase):
         super().setUp()
         self.protect()
         self.serve("--identities", self.write_identities(
-            a={"branch": "a/draft"}, b={"branch": "b/draft"}, ada={}), "--policy",
+            a={"branch": "a/draft"}, b={"branch": "b/draft"}, c={"branch": "c/draft"},
+            ada={}), "--policy",
             self.write_file("policy.json", {"version": 1, "rules": [
                 {"id": "agents", "allow": {"actors": "*", "actions": ["read", "change"]}},
+                {"id": "keep", "deny": {"actors": {"actor": "c"}, "actions": ["branch_delete"]}},
                 {"id": "ada", "allow": {"actors": {"actor": "ada"},
                                         "actions": ["*", "branch_review"]}}]}))
 
@@ -189,6 +191,12 @@ class Homes(QueueCase):
         facts = "MATCH (f:Fact) RETURN count(*) AS n"
         self.assertEqual([self.by(actor, "query", query=facts)["rows"] for actor in "ab"],
                          [[{"n": 0}], [{"n": 1}]])
+
+    def test_a_deny_rule_keeps_a_token_from_deleting_its_home(self):
+        self.by("c", "mutate", query="CREATE (:Fact)")
+        self.by("c", "commands/branch/delete", 403, name="c/draft", yes=True)
+        self.assertEqual(self.by("c", "query", query="MATCH (f:Fact) RETURN count(*) AS n")["rows"],
+                         [{"n": 1}])
 
     def test_a_pending_merge_on_a_home_stops_no_request(self):
         self.braid("branch create archive")
