@@ -31,11 +31,15 @@ std::uint64_t hash_of_name(std::uint64_t salt, TableId table, std::string_view l
   return base::xxh3_128(std::move(out).take(), salt).low;
 }
 
-/// What stands for the key of a row that has none: its endpoints and all its values.
+/// What stands for the key of a row that has none: its endpoints and all its values. A default
+/// counts as no value, because a file need not state it.
 std::string key_of_values(const RowFields& row) {
   std::map<std::string, std::string> values;
   row.for_each_value([&](const std::string& name, const Value& value) {
-    if (std::string text = table::key_text_of(&value); !text.empty())
+    const schema::Property* const typed =
+        row.type().is_schemaless ? nullptr : row.type().property(name);
+    std::string text = table::key_text_of(&value);
+    if (!text.empty() && (typed == nullptr || text != table::key_text_of(&typed->default_value)))
       values.emplace(name, std::move(text));
   });
   base::ByteWriter out;
@@ -62,6 +66,31 @@ struct KeyedName {
   std::string key;
 };
 
+/// Where the rows of a typed table were before the graph was converted.
+struct FormerPlace {
+  TableId table;
+  std::vector<std::string> labels;
+};
+
+/// By typed table. It is empty unless the branch was converted.
+std::map<TableId, FormerPlace> former_places(const table::Image& image) {
+  std::map<TableId, FormerPlace> places;
+  const table::SchemaVersion* typed =
+      image.schema().is_schemaless() ? nullptr : image.schema_version();
+  while (typed != nullptr && typed->previous != nullptr &&
+         !typed->previous->catalog->schema().is_schemaless())
+    typed = typed->previous.get();
+  if (typed == nullptr || typed->previous == nullptr) return places;
+  const schema::Schema& former = typed->previous->catalog->schema();
+  for (const schema::TypeRef type : schema::types_of(typed->catalog->schema())) {
+    FormerPlace& place = places[type->id];
+    place.table = type.is_edge ? former.edge_types().front().id : former.node_types().front().id;
+    if (!type.is_edge) place.labels = type.node()->interfaces;
+    place.labels.push_back(type->name);
+  }
+  return places;
+}
+
 class ErasedRows {
  public:
   ErasedRows(PlannedRows& load, const table::Image& source, const table::Image& target,
@@ -75,6 +104,7 @@ class ErasedRows {
   Status run() {
     BRAID_TRY(read_hashes());
     if (hashes_.empty()) return Unit{};
+    former_ = former_places(target_);
     std::vector<bool> is_left_out(load_.rows.size());
     std::map<std::size_t, std::uint64_t> counts;
     const auto visit = [&](table::RowWrite& row, table::UnknownEndpoints unknown) -> Status {
@@ -112,8 +142,23 @@ class ErasedRows {
     });
   }
 
-  bool is_erased(TableId table, std::string_view label, std::string_view key) const {
+  bool has_hash(TableId table, std::string_view label, std::string_view key) const {
     return std::ranges::binary_search(hashes_, hash_of_name(salt_, table, label, key));
+  }
+
+  bool is_erased(TableId table, std::string_view label, std::string_view key) const {
+    if (has_hash(table, label, key)) return true;
+    const auto former = former_.find(table);
+    return former != former_.end() &&
+           std::ranges::any_of(former->second.labels, [&](const std::string& each) {
+             return has_hash(former->second.table, each, key);
+           });
+  }
+
+  bool is_erased_id(TableId nodes, std::string_view id) const {
+    const auto former = former_.find(nodes);
+    return has_hash(nodes, "", id) ||
+           (former != former_.end() && has_hash(former->second.table, "", id));
   }
 
   Result<bool> is_stored(TableId table, std::string_view id) const {
@@ -143,7 +188,7 @@ class ErasedRows {
       BRAID_ASSIGN(const bool is_back, is_stored(table, id));
       leaves = !is_back;
     }
-    if (!row.is_edge && (leaves || is_erased(table, "", id))) leaving_nodes_[{table, id}] = leaves;
+    if (!row.is_edge && (leaves || is_erased_id(table, id))) leaving_nodes_[{table, id}] = leaves;
     if (leaves || !row.is_edge) return leaves;
     const schema::EdgeType& edge = *source_.schema().edge_type(table);
     const std::span<const schema::EdgeType> tables =
@@ -160,7 +205,7 @@ class ErasedRows {
     };
     const auto was_erased = [&](const schema::EdgeType& edge) {
       const auto loaded = leaving_nodes_.find({nodes_of(edge), id});
-      return loaded != leaving_nodes_.end() ? loaded->second : is_erased(nodes_of(edge), "", id);
+      return loaded != leaving_nodes_.end() ? loaded->second : is_erased_id(nodes_of(edge), id);
     };
     if (std::ranges::none_of(tables, was_erased)) return false;
     for (const schema::EdgeType& edge : tables) {
@@ -177,6 +222,7 @@ class ErasedRows {
   schema::Bindings kinds_;
   /// The hashes are in ascending order.
   std::vector<std::uint64_t> hashes_;
+  std::map<TableId, FormerPlace> former_;
   /// For the loaded nodes that have the id of an erased one: whether they are left out.
   std::map<std::pair<TableId, std::string>, bool> leaving_nodes_;
 };

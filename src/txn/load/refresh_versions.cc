@@ -42,6 +42,18 @@ bool is_of_tables(const PastLoad& load) {
          });
 }
 
+/// The content hash cannot tell, because erased rows stay in it.
+Result<bool> has_any_row(const table::Image& image) {
+  const auto stop = [](const table::StoredRow&) -> Result<base::Visit> {
+    return base::Visit::kStop;
+  };
+  for (const schema::TypeRef type : schema::types_of(image.schema())) {
+    BRAID_ASSIGN(const bool has_row, image.scan_until(type->id, stop));
+    if (has_row) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Status Refresh::commit_on_source(const Planner& plan) {
@@ -99,8 +111,10 @@ Result<bool> Refresh::adopt_schema(const std::shared_ptr<const schema::Catalog>&
           return std::optional<PlannedCommit>();
         auto rows = std::make_shared<Migration>(store_, source.image, wanted);
         rows->clear_outdated_vectors(source.version());
-        fits = !source.branch.head || source.branch.content_hash == base::Hash128() ||
-               keeps_rows(present.schema(), wanted->schema());
+        if (!keeps_rows(present.schema(), wanted->schema())) {
+          BRAID_ASSIGN(const bool has_rows, has_any_row(source.image));
+          fits = !has_rows;
+        }
         if (!fits) return std::optional<PlannedCommit>();
         SchemaPlan plan;
         BRAID_ASSIGN(const ViolationList violations, rows->check(plan, 1));
@@ -177,8 +191,9 @@ Status Refresh::restore_base(const history::CommitView& target) {
   }
   adopts_ = true;
   BRAID_TRY(move_source_to({}));
-  BRAID_TRY(adopt_schema(target.version().catalog));
-  return Unit{};
+  BRAID_ASSIGN(const bool fits, adopt_schema(target.version().catalog));
+  if (fits) return Unit{};
+  return Error(ErrorCode::internal, "the empty version of the inputs does not fit the schema");
 }
 
 Result<bool> Refresh::close_base() {

@@ -4,7 +4,7 @@
 import unittest
 
 import braid
-from refresh_case import OWNS, RefreshCase, Typed
+from refresh_case import OWNS, RefreshCase, Typed, accepting
 
 SECRET = "id,name\n1,Alder\n2,Zebrawood\n3,Cedar\n"
 CHANGED = "id,name\n1,Ash\n2,Zebrawood plc\n3,Cedar\n4,Damson\n"
@@ -117,7 +117,35 @@ class TypedErased(Typed, Erased):
     pass
 
 
+class Defaults(RefreshCase):
+    schema = 'node Note { text: String, state: String = "open" }'
+
+    def test_a_row_without_a_key_that_took_a_default_stays_out(self):
+        notes = "text\nZebrawood\nOak\nAsh\nElm\n"
+        self.load(notes, "notes.csv", "Note")
+        [(found,)] = self.rows("MATCH (n:Note {text: 'Zebrawood'}) RETURN id(n)")
+        self.graph.command("erase", node=["Note", found], yes=True)
+        self.refresh(notes + "Yew\n", "notes.csv", "Note")
+        self.assertEqual(self.rows("MATCH (n:Note) RETURN n.text ORDER BY n.text"),
+                         [("Ash",), ("Elm",), ("Oak",), ("Yew",)])
+
+
 class Labels(RefreshCase):
+    def test_a_row_that_was_erased_before_a_conversion_stays_out(self):
+        self.load(SECRET, infer=True)
+        self.load("id,title\n7,Oak\n", "woods.csv", "Wood", infer=True)
+        self.owns(SHARES, mode="append")
+        self.graph.command("erase", node=["Firm", "2"], yes=True)
+        self.graph.apply_schema(self.graph.propose_schema(), convert=True)
+        self.file("firms.csv", SECRET + "4,Damson\n")
+        self.file("woods.csv", "id,title\n7,Oak\n2,Yew\n")
+        for _ in range(2):
+            accepting(self.graph.refresh)
+            self.assertEqual(self.rows("MATCH (f:Firm) RETURN f.id ORDER BY f.id"),
+                             [(1,), (3,), (4,)])
+            self.assertEqual(self.rows("MATCH (w:Wood) RETURN w.id ORDER BY w.id"), [(2,), (7,)])
+            self.assertEqual(self.rows("MATCH ()-[o:Owns]->() RETURN o.share"), [(30,)])
+
     def test_the_same_key_under_another_label_is_loaded(self):
         self.load(SECRET)
         self.load("id,title\n7,Oak\n", "woods.csv", "Wood")
