@@ -102,6 +102,20 @@ class Erasures(CloneCase):
         self.assertEqual(self.notes("g"), {"ann": "mine", "cat": "none", "dan": "none"})
         self.assert_forgotten("g")
 
+    def test_an_unsent_duplicate_leaves_with_the_erased_row_that_has_absorbed_it(self):
+        self.write("g", create(BOB))
+        self.do("clone", "g", "laptop")
+        self.write("laptop", create("first", SECRET) + create("second") + create("cat"))
+        for survivor, other in ("second", "first"), (BOB, "second"):
+            self.write("laptop", match(survivor) + f"MATCH (o:Person {{mail: '{other}'}}) "
+                       "CALL apoc.refactor.mergeNodes([p, o], {properties: 'discard'}) "
+                       "YIELD node RETURN 1")
+        self.erase()
+        self.do("push", "laptop")
+        self.assertEqual(self.notes("g"), {"ann": "none", "cat": "none"})
+        for graph in "laptop", "g":
+            self.assert_forgotten(graph)
+
     def test_an_erased_key_is_used_again_by_the_origin(self):
         self.write("g", create(BOB, SECRET))
         self.do("clone", "g", "laptop")

@@ -6,10 +6,12 @@
 
 #include "engine/admin/clone/stored_ids.h"
 #include "engine/admin/clone/transfer.h"
+#include "engine/admin/erase/erased_entity.h"
 #include "engine/admin/erase/eraser.h"
 #include "engine/core/label_keys.h"
 #include "engine/core/maintenance.h"
 #include "storage/schema/printer.h"
+#include "storage/table/marks.h"
 #include "storage/table/row_cursor.h"
 #include "storage/table/row_hash.h"
 #include "txn/clone/erased_ids.h"
@@ -120,6 +122,65 @@ Result<std::optional<std::int64_t>> time_of_own_creation(const history::Store& s
   return Time(record.time_ms);
 }
 
+/// The id of the survivor of each absorbed row, in the tables of `rows`.
+Result<std::multimap<HashedRow, std::string>> survivors_beside(const manifest::Root& root,
+                                                               const std::set<TableRow>& rows) {
+  std::multimap<HashedRow, std::string> survivors;
+  const auto note = [&](std::string_view key, std::string_view value) -> Status {
+    BRAID_ASSIGN(const auto marks, table::marks_of_entry(key, value));
+    for (const table::Mark& mark : marks) {
+      const table::JoinEnd end = table::JoinEnd::decode(mark.detail);
+      if (end.is_absorbed && end.is_earlier)
+        survivors.emplace(HashedRow(mark.table, mark.row), end.other_id);
+    }
+    return Unit{};
+  };
+  std::set<TableId> tables;
+  for (const TableRow& row : rows) tables.insert(row.first);
+  for (const TableId each : tables) {
+    BRAID_TRY(visit_state(
+        *root.state,
+        table::mark_kind_prefix(each, manifest::kMainIncarnation, table::MarkKind::kJoined), note));
+  }
+  return survivors;
+}
+
+/// Adds the rows that these commits have created and that one of `rows` has absorbed, directly or
+/// not. The origin has never had them, so it cannot list them.
+Status add_own_absorbed_rows(const history::Store& store,
+                             const std::shared_ptr<const manifest::Root>& root,
+                             std::span<const OwnCommit> commits, std::set<TableRow>& rows) {
+  if (commits.empty()) return Unit{};
+  BRAID_ASSIGN(const auto survivors, survivors_beside(*root, rows));
+  if (survivors.empty()) return Unit{};
+  const std::uint64_t salt = table::content_hash_salt(store.graph);
+  std::map<TableRow, Position> absorbed;
+  BRAID_TRY(visit_placed_ids(store, *root, [&](TableId table, std::string_view id, IdPlace at) {
+    if (!survivors.contains({table, table::row_mark_hash(salt, id)})) return;
+    Position& first = absorbed.emplace(TableRow(table, id), at.position).first->second;
+    first = std::min(first, at.position);
+  }));
+  const table::Image head =
+      history::image_of(store, root, *root->branch(manifest::kMainIncarnation));
+  std::multimap<TableRow, TableRow> forms;
+  for (const auto& [row, first] : absorbed) {
+    BRAID_ASSIGN(const auto created_ms, time_of_own_creation(store, *root, commits, row, first));
+    BRAID_ASSIGN(const bool is_back, image_has_row(head, row.first, row.second));
+    if (!created_ms || is_back) continue;
+    const HashedRow hashed(row.first, table::row_mark_hash(salt, row.second));
+    for (auto [at, end] = survivors.equal_range(hashed); at != end; ++at)
+      forms.emplace(TableRow(row.first, at->second), row);
+  }
+  for (std::vector<TableRow> pending(rows.begin(), rows.end()); !pending.empty();) {
+    const TableRow survivor = std::move(pending.back());
+    pending.pop_back();
+    for (auto [at, end] = forms.equal_range(survivor); at != end; ++at) {
+      if (rows.insert(at->second).second) pending.push_back(at->second);
+    }
+  }
+  return Unit{};
+}
+
 }  // namespace
 
 // A row is new work, and stays, if the clone has first stored its id after the erasure, in a commit
@@ -145,6 +206,7 @@ Result<std::set<TableRow>> Transfer::rows_to_erase(const OriginAnswer& answer) c
                  time_of_own_creation(store_, *root, unsent, row, found.first));
     if (!created_ms || *created_ms - lead_ms <= found.erased_ms) rows.insert(row);
   }
+  BRAID_TRY(add_own_absorbed_rows(store_, root, unsent, rows));
   if (answer.stream->writes().empty()) return rows;
   // The origin has no list for some erasure, and has sent the ids of the rows that remain.
   const CommitId shared =
