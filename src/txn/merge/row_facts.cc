@@ -233,8 +233,10 @@ class FactFinder {
       BRAID_ASSIGN(const auto shared, ruled_items(opposite(side), id, gained[side]));
       if (items[side].empty() && shared.empty()) return false;
     }
-    // Callers with the same rules have inserted one row, as the same MERGE does.
-    return rows[kBase] || items[kOurs] != items[kTheirs];
+    // Callers with the same rules have inserted one row, as the same MERGE does. A widened mark may
+    // have several scopes for one label, and does not tell which is the row's.
+    return rows[kBase] || items[kOurs] != items[kTheirs] ||
+           items[kOurs].size() > gained[kOurs].size();
   }
 
   Result<ReplayCounts> replays_of(Side side, const std::string& id) const {
