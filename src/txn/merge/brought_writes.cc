@@ -10,6 +10,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "storage/table/row_hash.h"
+#include "txn/commit/marks_record.h"
 #include "txn/history/ancestry.h"
 #include "txn/history/history.h"
 #include "txn/history/picks.h"
@@ -62,27 +63,34 @@ class BroughtSubjects {
                               std::string(id.ulid.bytes.begin(), id.ulid.bytes.end()));
   }
 
-  void add_purpose(const commit::BatchContext& context) {
+  /// A retraction has the purpose that it retracts. A decision on it is none on that work.
+  void add_purpose(const commit::BatchContext& context, bool is_undo = false) {
     if (!context.purpose || context.purpose->empty()) return;
+    const std::string_view separator = is_undo ? "u\n" : "\n";
     const base::Digest digest = base::sha256(
-        {std::to_string(table::content_hash_salt(store_.graph)), "\n", *context.purpose});
+        {std::to_string(table::content_hash_salt(store_.graph)), separator, *context.purpose});
     subjects_.insert(domain::subject_of(domain::SubjectKind::kPurpose, base::as_view(digest)));
   }
 
   /// The purpose of a merge describes no work of its own.
-  void add_commit(const history::ReadCommit& read, const history::CommitLinks& links) {
+  void add_commit(const history::ReadCommit& read, const history::CommitLinks& links,
+                  bool is_undo) {
     if (!subjects_.insert(subject_of(links.meta.id)).second) return;
     const commit::BatchContext& context = read.commit.batch.context;
-    if (!read.commit.transaction || !read.commit.transaction->revision.merge) add_purpose(context);
+    if (!read.commit.transaction || !read.commit.transaction->revision.merge)
+      add_purpose(context, is_undo);
     if (const auto picked = history::traced_pick(context.trace_id.value_or("")))
       picked_.push_back(*picked);
   }
 
   Status add_commits(const history::Revision& head, const history::Revision& known) {
     const auto add = [this](history::Ancestor& own) -> Result<bool> {
+      BRAID_ASSIGN(const std::vector<table::Mark> marks, commit::marks_of(own.record));
+      const bool is_undo =
+          std::ranges::count(marks, table::MarkKind::kOmitted, &table::Mark::kind) > 0;
       BRAID_ASSIGN(const history::ReadCommit read,
                    history::as_commit(store_, std::move(own.record)));
-      add_commit(read, own.links);
+      add_commit(read, own.links, is_undo);
       return true;
     };
     return history::visit_own_commits(store_, head, known, add);

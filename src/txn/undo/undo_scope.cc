@@ -117,6 +117,16 @@ Status Scope::read_idle_writes(const Request& request, const Commits& selected) 
   const Position named = request.commit ? request.commit->position : Position{};
   const Position after = std::min(named, selected.empty() ? named : selected.back());
   if (!reach_ || (kind_ == Undo::Kind::kVersion && selected.empty())) return Unit{};
+  // A version to return to lasted until the branch's next commit, so the idle writes before that
+  // commit stay. A tag may have been made after any of them.
+  Position last_kept = named;
+  if (kind_ == Undo::Kind::kVersion) {
+    for (Position at = head_; at > named;) {
+      BRAID_ASSIGN(const Commit* const commit, graph_->at(at));
+      if (commit->parent == named) last_kept = Position{at.value - 1};
+      at = commit->parent;
+    }
+  }
   // The writes of one finder have the same actor and purpose.
   std::map<std::pair<std::uint32_t, bool>, bool> finders;
   const auto is_named = [&](Position record, std::uint32_t finder, bool is_own) -> Result<bool> {
@@ -143,7 +153,7 @@ Status Scope::read_idle_writes(const Request& request, const Commits& selected) 
     if (!footprint.idle_after || (!is_finder && footprint.empty())) return Unit{};
     IdleWrite& write =
         idle_writes_.try_emplace(mark.origin.position, IdleWrite{mark.origin.branch}).first->second;
-    const bool is_later = mark.place.position > named;
+    const bool is_later = mark.place.position > last_kept;
     write.is_selected = write.is_selected || named_merges_.contains(mark.place.position) ||
                         (is_later && kind_ == Undo::Kind::kVersion);
     if (!write.is_selected && is_later && kind_ != Undo::Kind::kCommit) {

@@ -408,6 +408,19 @@ class Versions(UndoCase):
         self.graph.revert(self.graph.revert(to=good).commit)
         self.assertEqual(self.rows(FIRMS), [("Alder", 10)])
 
+    def test_a_return_keeps_the_finders_of_that_version_and_no_later_one(self):
+        self.start()
+        find = "MERGE (:Firm {name: 'Alder'})"
+        for name in "a.pdf", "b.pdf":
+            self.graph.mutate(find, purpose=name)
+        self.graph.command("tag create", name="good")
+        self.write("CREATE (:Note)")
+        self.graph.mutate(find, purpose="c.pdf")
+        self.graph.revert(to="good")
+        for name, left in ("a.pdf", 1), ("b.pdf", 0):
+            self.graph.revert(purpose=name)
+            self.assertEqual(self.size(), (left, 0))
+
     def test_a_return_needs_no_version_in_between(self):
         self.start(FIND, branches=())
         self.graph.command("tag create", name="good")

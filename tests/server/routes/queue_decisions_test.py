@@ -109,6 +109,16 @@ class Rejections(QueueCase):
         self.judge("approve", 3)
         self.assertEqual(self.task("later", "CREATE (:Town)", "--purpose", "a.pdf"), MERGED)
 
+    def test_a_decision_on_a_retraction_is_none_on_its_purpose(self):
+        for name in "ab":
+            self.write("main", "CREATE (:Town)", "--purpose", f"{name}.pdf")
+        self.reject("--purpose", "a.pdf")
+        for name, verdict, wanted in (("a", "approve", referred("rejected")),
+                                      ("b", "reject", MERGED)):
+            retraction = self.json(f"revert --purpose {name}.pdf --request --as bea")
+            self.judge(verdict, retraction["request"])
+            self.assertEqual(self.task(name, "CREATE (:Fact)", "--purpose", f"{name}.pdf"), wanted)
+
     def test_a_merge_into_another_branch_lifts_no_purpose(self):
         self.reject("--purpose", "a.pdf")
         self.braid("branch create side")
@@ -150,6 +160,25 @@ class Rejections(QueueCase):
         self.assertEqual(self.outcome(in_clone("push", "--request", "second")["request"]),
                          referred("rejected"))
         self.assertEqual(self.count("(:Fact)"), 0)
+
+
+class Updates(QueueCase):
+    def test_an_update_hides_no_touch_that_the_queue_has_not_seen(self):
+        self.protect("--merge-if", "additions", "--check",
+                     "named=MATCH (f:Firm) WHERE f.name IS NULL RETURN f")
+        self.draft("stale", employs("Birch"))
+        self.braid("branch create apart")
+        for branch in "stale", "apart":
+            self.write(branch, f"CREATE (:Firm {{n: '{branch}'}})")
+            self.assertEqual(self.outcome(self.submit(branch)), ("open", "sent_back", "checks"))
+        self.assertEqual(self.task("first", employs("Alder")), MERGED)
+        for number, branch in (1, "stale"), (2, "apart"):
+            self.write(branch, f"MATCH (f:Firm {{n: '{branch}'}}) SET f.name = f.n")
+            self.braid(f"request update {number} --as agent")
+        self.assertEqual([self.outcome(1), self.outcome(2)], [referred("touched"), MERGED])
+        self.judge("approve", 1)
+        self.assertEqual(self.count("()-[:WORKS_AT]->()"), 2)
+        self.verify()
 
 
 class Homes(QueueCase):

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <deque>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -16,12 +17,15 @@
 #include "engine/core/row_resolver.h"
 #include "engine/data/review/request_access.h"
 #include "storage/schema/evolution.h"
+#include "txn/domain/review/objections.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/history/visible_domains.h"
 #include "txn/history/visible_history.h"
+#include "txn/merge/brought_writes.h"
 #include "txn/merge/row_sight.h"
 #include "txn/revise/discard.h"
 #include "txn/revise/join.h"
+#include "txn/revise/merge_operation.h"
 #include "txn/revise/request_holds.h"
 #include "txn/write/rehearsal.h"
 
@@ -104,6 +108,49 @@ Status refuse_update_from_fork(const Caller* caller, const manifest::Root& root,
                  : Unit{};
 }
 
+/// Whether the target's queue would send the source back as `touched`. Like the queue, it reads
+/// all rows. An update may be the remedy for any other refusal of that merge.
+Result<bool> touches_queued_target(history::Store store, const history::CommitView& source,
+                                   const engine::PresentRequest& present,
+                                   const merge::PlanContext& context) {
+  if (!present.protection || present.protection->conditions.empty()) return false;
+  store.proposer = history::Proposer();
+  BRAID_ASSIGN(const history::CommitView target,
+               merge::head_view(store, source.root, present.request.target));
+  if (present.request.base == history::info_of(target.branch).commit) return false;
+  MergeOptions how;
+  how.is_repeatable = true;
+  merge::PlanContext trial;
+  trial.small = context.small;
+  const Result<merge::MergePlan> plan =
+      merge::plan_requested_merge(store, target, present.request.source, false, trial, how);
+  if (plan) return false;
+  const Error& error = plan.error();
+  if (error.kind() == ErrorKind::kUnavailable || error.code() == ErrorCode::resource_limit)
+    return error;
+  const std::string* const reason = error.detail("reason");
+  return reason != nullptr && *reason == "touched";
+}
+
+/// An update moves the merge base, which hides a touch from the queue. So its record objects.
+Status add_touch(const history::Store& store, const manifest::Root& root,
+                 const domain::StoredRequest& request, std::optional<DomainRequest>& step) {
+  if (!step) {
+    const commit::DomainView entries = engine::review_entries(root);
+    BRAID_ASSIGN(const auto written,
+                 entries.written_at(domain::kRequestScope, domain::request_key(request.number)));
+    const Position seen = written.value_or(Position{});
+    step = domain::request_operation("dequeue", request.number,
+                                     columnar::make_fields({{"seen", seen.value}}));
+  }
+  BRAID_ASSIGN(
+      Value subjects,
+      merge::subjects_argument(store, root, *root.branch(request.source_branch),
+                               *root.branch(request.target_branch), domain::Objection::kTouched));
+  columnar::append_field(step->arguments, domain::kSubjectsArgument, std::move(subjects));
+  return Unit{};
+}
+
 /// A merge::RequestPlanner.
 struct RequestUpdate {
   std::uint64_t number;
@@ -119,6 +166,7 @@ struct RequestUpdate {
     const Request& request = present.request;
     if (const auto blocker = domain::state_blocker(request, expected))
       return domain::refusal_of(request, *blocker);
+    BRAID_ASSIGN(const bool is_touched, touches_queued_target(store, source, present, context));
     BRAID_ASSIGN(merge::MergePlan plan, merge::plan_requested_merge(store, source, request.target,
                                                                     false, context, options));
     if (!plan.commit) return plan;
@@ -133,13 +181,14 @@ struct RequestUpdate {
         schema::list_changes(root.catalogs->schema_at(plan.commit->merge->fork.catalog),
                              plan.commit->catalog->schema())
             .empty();
-    BRAID_ASSIGN(const auto hold, plan.result.conflicts.empty()
-                                      ? std::optional<DomainRequest>()
-                                      : merge::hold_operation(store, source, request.target));
-    if (hold) plan.commit->operations.push_back(*hold);
+    BRAID_ASSIGN(auto step, plan.result.conflicts.empty()
+                                ? std::optional<DomainRequest>()
+                                : merge::hold_operation(store, source, request.target));
     // With several bases, no diff has shown a reviewer all the changes.
-    if (!plan.result.conflicts.empty() || present.has_several_bases) return plan;
-    plan.commit->operations.push_back(carry_verdicts(number, source));
+    if (plan.result.conflicts.empty() && !present.has_several_bases)
+      step = carry_verdicts(number, source);
+    if (is_touched) BRAID_TRY(add_touch(store, root, present.request, step));
+    if (step) plan.commit->operations.push_back(*std::move(step));
     return plan;
   }
 };
