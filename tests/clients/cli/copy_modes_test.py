@@ -82,6 +82,13 @@ class CopyModes(GraphCase):
         self.assertEqual([mode_of(path) for path in (backup, empty, file, used)],
                          [0o700, 0o700, 0o600, 0o755])
 
+    def test_a_first_backup_writes_nothing_beside_its_destination(self):
+        parent = self.folder / "parent"
+        parent.mkdir()
+        (parent / "probe").touch()
+        self.braid("backup", str(parent / "backups"))
+        self.assertEqual(sorted(path.name for path in parent.iterdir()), ["backups", "probe"])
+
     def test_salvaged_graphs_are_private(self):
         self.graph.chmod(0o700)
         self.put("main", node("Dan"))

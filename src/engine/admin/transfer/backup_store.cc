@@ -7,6 +7,7 @@
 #include "base/env/permissions.h"
 #include "base/util/references.h"
 #include "engine/admin/transfer/checked_objects.h"
+#include "storage/remote/store/back_ends.h"
 #include "storage/remote/store/stores.h"
 
 namespace braid::engine::transfer {
@@ -41,12 +42,11 @@ Result<BackupStore> BackupStore::open_to_add(std::string_view location,
     const std::string path(location.substr(0, location.find_last_not_of('/') + 1));
     const bool is_absent = env::leads_nowhere(machine.files, path);
     if (is_absent)
-      BRAID_TRY(store::connect(machine, env::parent_of(path), store::Creation::kCreate));
+      BRAID_TRY(store::open_directory(machine, env::parent_of(path), store::Creation::kCreate));
     BRAID_TRY(env::prepare_directory_for_copy(original, path));
     if (is_absent) BRAID_TRY(machine.files.sync_directory(env::parent_of(path)));
-  } else if (is_new) {
-    BRAID_TRY(store::connect(env::real_env(), location, store::Creation::kCreate));
   }
+  if (is_new) BRAID_TRY(store::connect(env::real_env(), location, store::Creation::kCreate));
   BRAID_TRY(backups.lock_directory());
   return backups;
 }
