@@ -94,7 +94,9 @@ Result<bool> has_had_clones(const history::Store& store, const manifest::Root& r
 }
 
 void append_erased_ids(const history::Store& store, const manifest::Root& root,
-                       const ErasedRowIds& rows, std::vector<state::StateWrite>& writes) {
+                       const ErasedRowIds& rows,
+                       const std::set<std::pair<TableId, std::uint64_t>>& marked,
+                       std::vector<state::StateWrite>& writes) {
   const std::uint64_t salt = table::content_hash_salt(store.graph);
   std::map<TableId, TableNames> names = names_of_tables(root);
   ErasedIds list{.previous = root.layers->erased_at(), .time_ms = store.log.now_ms()};
@@ -104,11 +106,15 @@ void append_erased_ids(const history::Store& store, const manifest::Root& root,
     writes.push_back({key_of_list(root.position.next(), count++), encode_erased_ids(list)});
     list.hashes.clear();
   };
+  const auto add = [&](const IdHash& hash) {
+    list.hashes.push_back(hash);
+    if (list.hashes.size() == kHashesPerList) append();
+  };
   for (const auto& [table, ids] : rows) {
     list.table = names[table];
-    for (const std::string& id : ids) {
-      list.hashes.push_back(hash_of_erased_id(salt, id));
-      if (list.hashes.size() == kHashesPerList) append();
+    for (const std::string& id : ids) add(hash_of_erased_id(salt, id));
+    for (const auto& [marked_table, row] : marked) {
+      if (marked_table == table) add(hash_of_marked_row(row));
     }
     if (!list.hashes.empty()) append();
   }

@@ -20,6 +20,8 @@ namespace braid::clones {
 
 using IdHash = std::pair<std::uint64_t, std::uint64_t>;
 IdHash hash_of_erased_id(std::uint64_t salt, std::string_view id);
+/// Stands for an id of which only table::row_mark_hash() is left.
+inline IdHash hash_of_marked_row(std::uint64_t row) { return {row, 0}; }
 
 /// The names that a table has had, because a clone draws its own ids for tables.
 struct TableNames {
@@ -46,9 +48,12 @@ Result<ErasedIds> decode_erased_ids(std::string_view bytes);
 Result<bool> has_had_clones(const history::Store& store, const manifest::Root& root);
 
 using ErasedRowIds = std::map<TableId, std::set<std::string, std::less<>>>;
-/// Appends the state entries of the erasure that follows `root`. There is at least one.
+/// Appends the state entries of the erasure that follows `root`. There is at least one. `marked`
+/// has further rows in the tables of `rows`, as their table::row_mark_hash().
 void append_erased_ids(const history::Store& store, const manifest::Root& root,
-                       const ErasedRowIds& rows, std::vector<state::StateWrite>& writes);
+                       const ErasedRowIds& rows,
+                       const std::set<std::pair<TableId, std::uint64_t>>& marked,
+                       std::vector<state::StateWrite>& writes);
 
 struct ErasuresSince {
   /// Each is an encoded ErasedIds.

@@ -149,6 +149,26 @@ class Erasures(CloneCase):
         self.assert_forgotten("laptop", [SECRET])
         self.assertEqual(self.rows("laptop", "MATCH (o:Order) RETURN o.mail"), [(BOB,)])
 
+    def test_copies_follow_an_origin_that_is_restored_to_before_an_erasure(self):
+        self.write("g", create(BOB, SECRET) + create("cat"))
+        for graph in "early", "laptop":
+            self.do("clone", "g", graph)
+        self.do("clone", "g", "mirror", "--read-only")
+        self.do("backup", "g", "backups")
+        self.do("erase", "g", "--node", "Person", "cat", "--yes")
+        for graph in "early", "laptop", "mirror":
+            self.do("pull", graph)
+        shutil.rmtree(self.graph)
+        self.do("restore", "backups", "g")
+        self.do("copy", "g", "unerased")
+        self.do("pull", "early", "--origin", "unerased")
+        self.assertEqual(self.notes("early"), self.notes("g"))
+        self.erase()  # at the position of the lost erasure
+        for graph in "laptop", "mirror":
+            self.do("pull", graph)
+            self.assertEqual(self.notes(graph), {"ann": "none", "cat": "none"})
+            self.assert_forgotten(graph)
+
     def test_a_row_in_data_files_leaves_a_clone_and_a_replica(self):
         self.write("g", "UNWIND range(1, 6000) AS i CREATE (:Person {mail: toString(i)}) "
                    "WITH count(*) AS n " + create(BOB, SECRET))
@@ -196,6 +216,24 @@ class Schemaless(CloneCase):
             self.assertEqual(self.rows(graph, "MATCH (a)-->(b) RETURN a.mail, b.mail"),
                              [("ann", "cat")])
             self.assert_forgotten(graph)
+
+    def test_an_absorbed_node_that_has_expired_in_the_origin_leaves_a_clone(self):
+        self.write("g", create(BOB, SECRET) + create("survivor"))
+        [(survivor,)] = self.rows("g", match("survivor") + "RETURN id(p)")
+        for graph in "laptop", "late":
+            self.do("clone", "g", graph)
+            self.write(graph, create(graph))
+        self.write("g", match(BOB) + "MATCH (s:Person {mail: 'survivor'}) CALL apoc.refactor."
+                   "mergeNodes([s, p], {properties: 'discard'}) YIELD node RETURN count(*)")
+        for text in create("dan"), create("eve"):
+            self.write("g", text)
+            self.do("pull", "laptop")
+        self.expire_clones()
+        self.do("erase", "g", "--node", "Person", survivor, "--yes")
+        for graph in "laptop", "late":
+            self.do("pull", graph, "--rebase")
+            self.assert_forgotten(graph)
+            self.assertEqual(set(self.notes(graph)), {"ann", "dan", "eve", graph})
 
     def test_a_clone_of_a_converted_origin_goes_on_once_its_commits_are_given_up(self):
         for graph in "idle", "busy":
@@ -299,6 +337,17 @@ class WaysOn(CloneCase):
         self.assertEqual(set(self.notes(self.url)), {"ann", "cat", "dan"})
         self.assertEqual(self.do("pull", "laptop", "--rebase", "--resolve", f"{other}=theirs",
                                  fails=True)["code"], "not_found")
+
+    def test_a_replica_whose_pin_has_expired_is_told_to_move_it(self):
+        self.write("g", create(BOB, SECRET))
+        self.do("clone", "g", "pinned", "--at", "main~0")
+        for text in create("cat"), create("dan"):
+            self.write("g", text)
+        self.do("cleanup", "g", "--keep", "1", "--yes")
+        self.erase()
+        self.assertIn("pull --at main", self.do("pull", "pinned", fails=True)["details"]["remedy"])
+        self.do("pull", "pinned", "--at", "main")
+        self.assert_forgotten("pinned")
 
     def test_a_rebase_after_a_lost_conflict_applies_the_commits_that_the_caller_keeps(self):
         self.do("clone", "g", "laptop")

@@ -70,10 +70,14 @@ Result<std::map<TableRow, ErasedRowInClone>> find_erased_rows(const history::Sto
   if (erased.empty()) return rows;
   const std::uint64_t salt = table::content_hash_salt(store.graph);
   BRAID_TRY(visit_placed_ids(store, root, [&](TableId table, std::string_view id, IdPlace at) {
-    const auto found = erased.find({table, clones::hash_of_erased_id(salt, id)});
-    if (found == erased.end()) return;
-    ErasedRowInClone& row = rows[{table, std::string(id)}];
-    row = {found->second, std::min(row.first, at.position)};
+    for (const clones::IdHash& hash :
+         {clones::hash_of_erased_id(salt, id),
+          clones::hash_of_marked_row(table::row_mark_hash(salt, id))}) {
+      const auto found = erased.find({table, hash});
+      if (found == erased.end()) continue;
+      ErasedRowInClone& row = rows[{table, std::string(id)}];
+      row = {std::max(row.erased_ms, found->second), std::min(row.first, at.position)};
+    }
   }));
   return rows;
 }
@@ -248,6 +252,8 @@ Status Transfer::follow_erasures(const OriginAnswer& answer) {
   BRAID_ASSIGN(const std::set<TableRow> rows, rows_to_erase(answer));
   BRAID_TRY(erase_own_rows(rows, "The origin has erased these rows"));
   if (!is_followed) return Unit{};
+  // An origin that sends its ids may have lost an erasure, and then has rows that the clone lacks.
+  if (!answer.stream->writes().empty()) state_.rules = kUnsettledRules;
   state_.erased_at = Position{answer.reply.erased_at};
   state_.must_expire = true;
   return store_state();

@@ -31,6 +31,22 @@ struct CloneTurns {
   std::array<env::Mutex, 61> by_name;
 };
 
+constexpr unsigned kPositionBits = 44;
+constexpr std::uint64_t kPositionMask = (std::uint64_t{1} << kPositionBits) - 1;
+
+/// Returns the number by which a clone knows the erasure at this position. A restored graph uses
+/// positions again, so the high bits come from the record's time. If the clone has given the bare
+/// position, as one of 0.2.0 does, that stays its number.
+Result<std::uint64_t> number_of_erasure(const history::Store& store, const manifest::Root& root,
+                                        Position erasure, std::uint64_t given) {
+  if (given == erasure.value || erasure < store.log.first() || erasure > root.position)
+    return std::uint64_t{erasure.value};
+  constexpr std::uint64_t kStamps = (std::uint64_t{1} << (64U - kPositionBits)) - 1;
+  BRAID_ASSIGN(const log::Record record, log::read_one(store.log, erasure));
+  const std::uint64_t stamp = static_cast<std::uint64_t>(record.time_ms) % kStamps + 1;
+  return (stamp << kPositionBits) | erasure.value;
+}
+
 /// What follows the reply.
 struct Download {
   std::optional<CommitView> from;
@@ -62,7 +78,9 @@ class OriginCall {
     }
     BRAID_ASSIGN(const auto root, core_.root());
     BRAID_TRY(history::find_branch(*root, request_.branch));
-    reply_.erased_at = root->layers->erased_at().value;
+    erased_at_ = root->layers->erased_at();
+    BRAID_ASSIGN(reply_.erased_at,
+                 number_of_erasure(store_, *root, erased_at_, request_.erased_at));
     BRAID_TRY(request_.step == Step::kFetch ? fetch(root) : serve_writer(*root));
     reply_.now_ms = store_.log.now_ms();
     BRAID_TRY(out.add(clones::Part::kMessage, encode(std::move(reply_))));
@@ -218,7 +236,7 @@ class OriginCall {
   Result<CommitView> describe(const std::string& twin) {
     BRAID_ASSIGN(const auto root, core_.root());
     // The clone would take a row that has an erased key again for the erased one.
-    if (root->layers->erased_at().value != reply_.erased_at) {
+    if (root->layers->erased_at() != erased_at_) {
       return Error(ErrorCode::busy, "the origin has erased rows during the transfer")
           .with("remedy", "repeat the command");
     }
@@ -254,7 +272,7 @@ class OriginCall {
     BRAID_TRY(permit_.check(need::change(twin, "receive")));
     WriteOptions options;
     options.branch = twin;
-    const clones::Replay replay{stream_, &frames, reply_.base, Position{request_.erased_at}};
+    const clones::Replay replay{stream_, &frames, reply_.base, erased_at_};
     const auto commit = [&](const write::Writer& writer,
                             merge::RevisionLock& lock) -> Result<MergeResult> {
       BRAID_TRY(clones::replay_write(writer, lock, replay, head, *permit_.options(options)));
@@ -270,8 +288,14 @@ class OriginCall {
 
   /// If an erasure has no list, the clone compares its ids with those that remain at the base.
   Status tell_erasures(const manifest::Root& root, bool knows_base) {
-    BRAID_ASSIGN(clones::ErasuresSince since,
-                 clones::erasures_since(root, Position{request_.erased_at}));
+    Position followed{request_.erased_at & kPositionMask};
+    BRAID_ASSIGN(const std::uint64_t number,
+                 number_of_erasure(store_, root, followed, request_.erased_at));
+    // The followed erasure was lost in a restore, and another one may have its position.
+    const bool is_lost = number != request_.erased_at;
+    if (is_lost && followed.value > 0) followed.value -= 1;
+    BRAID_ASSIGN(clones::ErasuresSince since, clones::erasures_since(root, followed));
+    since.is_complete = since.is_complete && !is_lost;
     erased_ids_ = std::move(since.lists);
     reply_.kind = since.is_complete || knows_base ? Reply::Kind::kErased : Reply::Kind::kUnknown;
     if (since.is_complete || !knows_base) return Unit{};
@@ -367,6 +391,8 @@ class OriginCall {
   const clones::Request& request_;
   Twins twins_;
   Reply reply_;
+  /// The position of the last erasure when the request arrived.
+  Position erased_at_ = {};
   std::vector<std::string> erased_ids_;
   std::optional<Download> download_;
 };

@@ -376,7 +376,17 @@ Status Transfer::pull_replica(const PullOptions& options) {
   if (!options.at.empty()) state_.is_pinned = options.at != state_.branch;
   if (state_.is_pinned)
     request.at = options.at.empty() && state_.base ? state_.base->to_string() : options.at;
-  const auto ask = [&](const CommitView&) { return ask_origin(origin_, options_, request); };
+  const auto ask = [&](const CommitView&) -> Result<OriginAnswer> {
+    Result<OriginAnswer> asked = ask_origin(origin_, options_, request);
+    if (asked || !state_.is_pinned || !options.at.empty() ||
+        asked.error().code() != ErrorCode::history_reclaimed)
+      return asked;
+    return base::without_detail(asked.error(), "remedy")
+        .with("cause", "the replica is pinned to this version, so no erasure reaches it any more")
+        .with("remedy", fmt::format("run \"<@pull <at {}>>\", which ends the pin, or give another "
+                                    "revision"_refs,
+                                    state_.branch));
+  };
   BRAID_ASSIGN(OriginAnswer answer, download(ask));
   if (!std::exchange(answer.reply.must_forget, false)) return Unit{};
   // The second commit of the download restores the edges that this takes with the nodes, and lets

@@ -337,8 +337,10 @@ Status Eraser::replace_history(const write::Gateway& gateway, const manifest::Ro
   request->writes.push_back(
       {std::string(commit::kErasureKey), state::position_value(layers->erased_at())});
   for (const std::string& key : key_entries_) request->writes.push_back({key, std::string()});
-  if (has_clones_)
-    clones::append_erased_ids(core_.store(), root, ids_for_clones(entity), request->writes);
+  if (has_clones_) {
+    clones::append_erased_ids(core_.store(), root, ids_for_clones(entity), entity.marked,
+                              request->writes);
+  }
   BRAID_TRY(redaction.append_removals(request->writes));
 
   // An expired edge is not found as a row, but its unique entries may name the node.
