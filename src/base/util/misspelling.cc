@@ -54,6 +54,13 @@ bool is_derived_word(std::string_view longer, std::string_view shorter) {
          is_one_of(longer.substr(shorter.size()), {"ed", "ee", "er", "ly", "or"});
 }
 
+/// Such as `expired` of `expire` or `expires`.
+bool is_participle_of(const std::string& written, const std::string& meant) {
+  if (!written.ends_with("ed")) return false;
+  const std::string stem = written.substr(0, written.size() - 1);
+  return meant == stem || meant == stem + "s";
+}
+
 /// Two letters that are replaced usually give another word, as `deleted` and `related` do.
 bool is_slip_of(const std::string& longer, const std::string& shorter) {
   constexpr std::size_t kLettersForTwoOmissions = 6;
@@ -91,6 +98,7 @@ bool may_misspell(std::string_view written, std::string_view meant) {
     one = one.first(one.size() - 1);
     other = other.first(other.size() - 1);
   }
+  if (is_participle_of(joined_words(one), joined_words(other))) return false;
   std::string longer = joined_words(one);
   std::string shorter = joined_words(other);
   if (longer.size() < shorter.size()) longer.swap(shorter);

@@ -299,11 +299,18 @@ class LackTracer {
   }
 
   static Drift of_read(const Expression& read) {
+    // A variable may also have other names.
+    if (read.kind == Kind::subscript && read.operands[1].kind != Kind::literal)
+      return {Way::unknown};
     if (read.kind == Kind::property || read.kind == Kind::subscript)
       return {Way::unknown, Drift::Always::null};
     if (read.kind == Kind::has_labels) return lessened(true);
-    if (read.kind == Kind::call) return kAnyDrift;
-    return read.comparison == datum::Comparison::equal ? lessened(false) : Drift{Way::more};
+    if (read.kind == Kind::call)
+      return read.function->name.starts_with("has_") ? lessened(false) : kAnyDrift;
+    if (read.comparison != datum::Comparison::equal) return {Way::more};
+    // As in `'name' IN keys(n)`, which is never true.
+    const auto is_text = [](const Expression& each) { return each.value.is(datum::Type::string); };
+    return lessened(std::ranges::any_of(read.operands, is_text));
   }
 
   Drift of_subquery(const Expression& subquery) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/misspelling.h"
 #include "query/plan/analysis.h"
 
 namespace braid::algebra {
@@ -54,8 +55,23 @@ bool is_pattern_name(const Operator& op, const RowName& name) {
                       : std::ranges::any_of(match->nodes, has_it, &NodePattern::labels);
 }
 
+/// The runs of letters, digits and underscores.
+std::vector<std::string> identifiers_in_text(const std::string& text) {
+  std::vector<std::string> words(1);
+  for (const char each : text) {
+    if (base::is_word_byte(each) || !base::is_ascii_byte(each)) {
+      words.back() += each;
+    } else if (!words.back().empty()) {
+      words.emplace_back();
+    }
+  }
+  return words;
+}
+
 bool has_text_or_key(const datum::Datum& value, const std::string& text) {
-  if (value.is(datum::Type::string)) return value.text() == text;
+  // A string may be JSON, which has the name in quotes.
+  if (value.is(datum::Type::string))
+    return value.text() == text || value.text().find('"' + text + '"') != std::string_view::npos;
   if (value.is(datum::Type::list)) {
     return std::ranges::any_of(value.elements(),
                                [&](const auto& each) { return has_text_or_key(each, text); });
@@ -162,8 +178,13 @@ class NameCollector {
     has_dynamic_writes = true;
     visit_all(names, {.on_expression = [this](const Expression& part) {
                 for (const std::string& text : texts_in_literal(part)) {
-                  written.emplace(false, text);
-                  written.emplace(true, text);
+                  // It may be an inner statement, or JSON.
+                  std::vector<std::string> words = identifiers_in_text(text);
+                  words.push_back(text);
+                  for (const std::string& word : words) {
+                    written.emplace(false, word);
+                    written.emplace(true, word);
+                  }
                 }
               }});
   }
@@ -194,8 +215,31 @@ class NameCollector {
     }
   }
 
+  /// A name counts as meant if the filter also has a similar one, as in `LIKES|LIKED`.
+  void add_path_filter(const Expression& argument, const datum::Datum* filter, bool of_edge) {
+    if (filter == nullptr || !filter->is(datum::Type::string)) return;
+    const std::vector<std::string> words = identifiers_in_text(std::string(filter->text()));
+    for (const std::string& word : words) {
+      const auto is_similar = [&](const auto& other) { return base::may_misspell(word, other); };
+      if (!word.empty() && std::ranges::none_of(words, is_similar))
+        add({false, of_edge, word}).expressions.insert(&argument);
+    }
+  }
+
+  void add_path_filters(const ProcedureCall& procedure) {
+    const std::string& name = procedure.built_in->name;
+    if (!name.starts_with("apoc.path.") && !name.starts_with("apoc.neighbors.")) return;
+    for (std::size_t i = 1; i < std::min<std::size_t>(procedure.arguments.size(), 3); ++i) {
+      const Expression& argument = procedure.arguments[i];
+      add_path_filter(argument, &argument.value, i == 1);
+      add_path_filter(argument, literal_member(argument, "relationshipFilter"), true);
+      add_path_filter(argument, literal_member(argument, "labelFilter"), false);
+    }
+  }
+
   void add_procedure(const ProcedureCall& procedure) {
     if (procedure.built_in == nullptr) return;
+    add_path_filters(procedure);
     for (const Expression& argument : procedure.arguments) {
       if (procedure.built_in->writes) add_dynamic_write(argument);
     }
@@ -239,7 +283,9 @@ class NameCollector {
   void add_compared_names(const Expression& test, std::span<const Content> operands) {
     const bool is_equality =
         test.kind == Kind::compare && test.comparison <= datum::Comparison::not_equal;
-    if (!is_equality && test.kind != Kind::in_list) return;
+    const bool is_dynamic =
+        test.kind == Kind::call && base::is_one_of(test.function->name, {"has_all", "has_any"});
+    if (!is_equality && !is_dynamic && test.kind != Kind::in_list) return;
     for (const std::size_t side : {0U, 1U}) {
       const Content& names = operands[side];
       if (names == nullptr || (names->kind != Part::labels && names->kind != Part::keys)) continue;
@@ -247,6 +293,8 @@ class NameCollector {
       const bool is_bound = other != nullptr && other->kind == Part::texts;
       for (std::string& text :
            is_bound ? std::vector(other->labels) : texts_in_literal(test.operands[1 - side])) {
+        // A diff lists labels and endpoints as the properties `@label`, `@from` and so on.
+        if (names->may_be_of_edge && text.starts_with('@')) continue;
         NameReads& known = add({names->kind == Part::keys, names->of_edge, std::move(text)});
         known.expressions.insert(&test);
         known.owners.insert(names->labels);
@@ -272,6 +320,10 @@ class NameCollector {
     switch (value.kind) {
       case Kind::property: return member_of(value, first, value.names[0]);
       case Kind::subscript:
+        if (is_row && operands[1] != nullptr && operands[1]->kind == Part::texts) {
+          for (const std::string& name : operands[1]->labels) member_of(value, first, name);
+          return nullptr;
+        }
         if (!value.operands[1].value.is(datum::Type::string)) return first;
         return member_of(value, first, std::string(value.operands[1].value.text()));
       case Kind::has_labels:
@@ -320,6 +372,9 @@ class NameCollector {
     const std::string& name = invocation.function->name;
     if (name == "nodes" || name == "relationships")
       return GraphContent::of(Part::row, name != "nodes");
+    if (name == "names" && operands[0] == nullptr)  // of a dynamic label
+      return GraphContent::of(Part::texts, false, texts_in_literal(invocation.operands[0]));
+    if (name == "names" || name == "apoc.any.properties") return operands[0];
     if (base::is_one_of(name, {"apoc.map.get", "apoc.any.property"}) &&
         invocation.operands[1].value.is(datum::Type::string))
       return member_of(invocation, operands[0], std::string(invocation.operands[1].value.text()));
@@ -336,6 +391,14 @@ class NameCollector {
 };
 
 }  // namespace
+
+const datum::Datum* literal_member(const Expression& map, std::string_view name) {
+  if (map.value.is(datum::Type::map)) return map.value.find(name);
+  for (std::size_t i = 0; map.kind == Expression::Kind::map && i < map.names.size(); ++i) {
+    if (map.names[i] == name) return &map.operands[i].value;
+  }
+  return nullptr;
+}
 
 NameUses::NameUses(const Statement& statement) : statement_(statement) {
   NameCollector names(statement);
@@ -373,7 +436,13 @@ bool NameUses::is_read_in(const Expression& part, const RowName& name) const {
     is_read = is_read || is_pattern_name(op, name);
   };
   const auto in_value = [&](const Expression& value) {
-    is_read = is_read || (known != reads_.end() && known->second.expressions.contains(&value));
+    if (known != reads_.end()) {
+      is_read = is_read || known->second.expressions.contains(&value);
+    } else if (value.kind ==
+               (name.is_property ? Expression::Kind::property : Expression::Kind::has_labels)) {
+      // reads_ lacks a name that the statement writes.
+      is_read = is_read || std::ranges::count(value.names, name.text) > 0;
+    }
   };
   visit_all(part, {in_pattern, in_value});
   return is_read;
@@ -409,6 +478,19 @@ bool NameUses::tests_alike(const RowName& name, const RowName& other) const {
     for (const Expression& test : tests)
       are_alike = are_alike || (is_read_in(test, name) && forms.contains(form_of(test)));
   };
+  // One result of coalesce() or CASE stands in for another, whatever their forms are.
+  const auto among_results = [&](const Expression& choice) {
+    const std::size_t count = choice.operands.size();
+    bool has_name = false;
+    bool has_other = false;
+    for (std::size_t i = 0; i < count; ++i) {
+      if (choice.kind == Expression::Kind::choice && i % 2 == 0 && i + 1 < count) continue;
+      const bool reads_name = is_read_in(choice.operands[i], name);
+      has_name = has_name || reads_name;
+      has_other = has_other || (!reads_name && is_read_in(choice.operands[i], other));
+    }
+    are_alike = are_alike || (has_name && has_other);
+  };
   const auto in_operator = [&](const Operator& op) {
     if (const auto* const filter = as<Filter>(op)) among(filter->conditions);
     const auto* const match = as<Match>(op);
@@ -422,7 +504,8 @@ bool NameUses::tests_alike(const RowName& name, const RowName& other) const {
   };
   const auto in_value = [&](const Expression& value) {
     using Kind = Expression::Kind;
-    if (value.kind >= Kind::all_of && value.kind <= Kind::coalesce) among(value.operands);
+    if (value.kind == Kind::all_of || value.kind == Kind::any_of) among(value.operands);
+    if (value.kind == Kind::coalesce || value.kind == Kind::choice) among_results(value);
     const std::vector<std::string> listed = texts_in_literal(value);
     are_alike = are_alike || (std::ranges::count(listed, name.text) > 0 &&
                               std::ranges::count(listed, other.text) > 0);

@@ -8,6 +8,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "query/plan/relation.h"
@@ -52,6 +53,10 @@ class NameUses {
   std::map<RowName, NameReads> reads_;
   bool has_dynamic_writes_ = false;
 };
+
+/// The value that the text of a map gives to a member. It is null if that is computed, and absent
+/// if there is no such member.
+const datum::Datum* literal_member(const Expression& map, std::string_view name);
 
 /// Whether a lack of rows with the name can make the statement write other values, or to other
 /// rows. It is false if the statement only writes less. For a statement that does not write:

@@ -90,6 +90,30 @@ class Names(Schemaless):
                 "size([(p)-[:Knwos*1..2]-(q) | q]) < 1", "NOT (p)--({nmae: 'Ann'})"]:
             self.refused("misspelling", f"MATCH (p:Person) WHERE {test} DETACH DELETE p")
 
+    def test_a_misspelt_name_in_a_parameter_or_a_dynamic_label_is_refused(self):
+        self.serve_rows(PEOPLE)
+        wrong = {"key": "emial", "label": "Activ", "type": "Knwos"}
+        for test in ["p[$key] IS NULL", "NOT p:$($label)", "NOT p:$('Activ')",
+                     "NOT $label IN labels(p)", "NOT (p)-[:$($type)]-()",
+                     "any(k IN ['name', 'emial'] WHERE p[k] IS NULL)",
+                     "apoc.any.properties(p).emial IS NULL"]:
+            self.refused("misspelling", f"MATCH (p:Person) WHERE {test} DETACH DELETE p", wrong)
+        for text in ["MATCH (p:$($label)) DELETE p", "MATCH (p) WHERE p:$($label) DELETE p",
+                     "MATCH (p) WHERE NOT p:$($label) SET p:$($label)",
+                     "MATCH (p) WHERE p[$key] IS NULL SET p[$key] = 1"]:
+            with self.subTest(text):
+                self.changed(text, wrong)
+
+    def test_a_misspelt_name_in_the_filter_of_a_path_is_refused(self):
+        self.serve_rows(PEOPLE)
+        text = ("MATCH (a:Person {name: 'Ann'}) CALL apoc.path.subgraphNodes(a, {%s}) YIELD node "
+                "WITH collect(node) AS kept MATCH (n) WHERE NOT n IN kept DETACH DELETE n")
+        for option in "relationshipFilter: 'Knwos>'", "labelFilter: '+Activ', maxLevel: 1 + 1":
+            self.refused("misspelling", text % option)
+        branch = self.changed(text % "relationshipFilter: 'Knows>|Known>'")
+        self.assertEqual(self.values("MATCH (n) RETURN n.name ORDER BY n.name", branch=branch),
+                         ["Ann", "Bob"])
+
     def test_a_misspelt_name_is_refused_wherever_it_reaches_a_write(self):
         self.serve_rows(PEOPLE)
         for text in [
@@ -131,6 +155,9 @@ class Names(Schemaless):
         for test in ["p.address2 IS NULL", "p.started_at IS NULL", "p.updated_at IS NULL",
                      "p.data IS NULL", "NOT p:Inactive", "NOT p:__Person__",
                      "coalesce(p.colour, p.color) IS NULL OR true",
+                     "coalesce(p.emails, [p.email]) IS NOT NULL",
+                     "CASE WHEN p.emails IS NULL THEN [p.email] ELSE p.emails END IS NOT NULL",
+                     "p.scored IS NULL",
                      "NOT (p)-[:Knows|Known]->(p)",
                      "NOT (p)-[:Knows]->(p) AND NOT (p)-[:Known]->(p)",
                      "NOT EXISTS { (p)-[k]-() WHERE k.invalid_at IS NOT NULL }"]:
@@ -141,10 +168,12 @@ class Names(Schemaless):
     def test_a_backfill_may_test_the_name_that_it_writes(self):
         self.serve_rows(PEOPLE)
         for change in ["SET p.emails = []", "SET p += {emails: []}", "SET p += $given",
-                       "SET p[$name] = []"]:
+                       "SET p[$name] = []", "SET p += apoc.convert.fromJsonMap($json)",
+                       "CALL apoc.cypher.doIt('SET p.emails = []', {p: p}) YIELD value RETURN 1"]:
             with self.subTest(change):
                 branch = self.changed(f"MATCH (p:Person) WHERE p.emails IS NULL {change}",
-                                      {"given": {"emails": []}, "name": "emails"})
+                                      {"given": {"emails": []}, "name": "emails",
+                                       "json": '{"emails": []}'})
                 self.assertEqual(self.values("MATCH (p) RETURN count(p.emails)", branch=branch),
                                  [3])
 
@@ -152,6 +181,8 @@ class Names(Schemaless):
         self.serve_rows(PEOPLE)
         for text in ["MATCH ()-[k:Known]->() DELETE k", "MATCH (p) WHERE p.tag = 'a' DELETE p",
                      "MATCH (p) WHERE p.colour IS NOT NULL SET p.color = p.colour",
+                     "MATCH (p) WHERE 'colour' IN keys(p) SET p.color = p.colour",
+                     "MATCH (p) SET p.color = coalesce(p.color, p.colour)",
                      "MATCH (p) WHERE NOT p.tag = 'a' DELETE p",
                      "MATCH (p:Person) OPTIONAL MATCH (p)-[k:Known]->() DELETE k",
                      "MATCH (p:Persons) WITH collect(p) AS all FOREACH (p IN all | DELETE p)",
@@ -285,6 +316,7 @@ class Checks(Schemaless):
                "MATCH (i:Invoice) WHERE i.amuont > 100 OR i.amount < 0 RETURN i",
                "MATCH (i:Invoice) WITH sum(i.amuont) AS total WHERE total > 100 RETURN total",
                "MATCH (i:Invoice) WHERE i.amount > '100' OR i.date = 7 RETURN i",
+               "CALL history.diff('HEAD~', 'HEAD', {types: ['Invoce']}) YIELD id RETURN id",
                "CALL history.diff('HEAD~') YIELD type WHERE type = 'Invoce' RETURN type"]
 
     def protect(self, branch, query, is_check=False):
@@ -314,6 +346,24 @@ class Checks(Schemaless):
             with self.subTest(query, is_check=is_check):
                 self.assertEqual(self.protect(f"p{i}", query, is_check).status, 200)
                 self.assertFalse(self.is_merged(f"p{i}", 5000))
+
+    def test_protect_refuses_a_kind_that_no_change_has(self):
+        self.serve_rows(PEOPLE)
+        for i, test in enumerate(["kind = 'delete'", "kind = 'removed'",
+                                  "kind IN ['deleted', 'update']"]):
+            with self.subTest(test):
+                query = f"CALL history.diff('HEAD~') YIELD kind WHERE {test} RETURN kind"
+                self.assertIn(b"never matches", self.protect(f"p{i}", query).body)
+
+    def test_a_condition_on_a_diff_accepts_changes_of_any_type(self):
+        self.serve_rows("CREATE (:Note {label: 'a', type: 'b'})")
+        for i, test in enumerate(["after = true", "after = date('2026-01-31')",
+                                  "property = '@type'", "kind IN ['deleted', 'dropped']"]):
+            with self.subTest(test):
+                query = ("CALL history.diff('HEAD~') YIELD kind, property, after "
+                         f"WHERE {test} RETURN after")
+                self.assertEqual(self.protect(f"p{i}", query).status, 200)
+                self.assertTrue(self.is_merged(f"p{i}", 50))
 
     def test_the_queue_merges_under_a_query_that_can_be_meant(self):
         self.serve_rows(PEOPLE)

@@ -60,7 +60,9 @@ constexpr Field kOrigin{.name = "origin",
 constexpr Field kResolve{
     .name = "resolve",
     .placeholder = "ID=CHOICE",
-    .help = "Decide one conflict of an earlier pull: ours, theirs, both or a JSON value",
+    .help =
+        "Decide one conflict of an earlier pull: ours, theirs, both or a JSON value. In a "
+        "rebase, the id of a commit with theirs discards that commit",
     .repeats = true};
 constexpr Field kRebase = flag_field(
     "rebase",
