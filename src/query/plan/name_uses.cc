@@ -315,7 +315,7 @@ class NameCollector {
   }
 
   Content content_of(const Expression& value, std::span<const Content> operands) {
-    const Content first = operands.empty() ? nullptr : operands[0];
+    Content first = operands.empty() ? nullptr : operands[0];
     const bool is_row = first != nullptr && first->kind == Part::row;
     switch (value.kind) {
       case Kind::property: return member_of(value, first, value.names[0]);

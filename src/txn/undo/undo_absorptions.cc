@@ -146,7 +146,7 @@ Result<const std::vector<Absorption>*> CommitGraph::absorptions(const Commit& co
       return memory_.grow(2 * (sizeof(Absorption) + (2 * end.other_id.size())));
     }));
   }
-  BRAID_TRY(memory_.grow(4 * sizeof(found)));
+  BRAID_TRY(memory_.grow(4 * sizeof(decltype(found))));
   return &(absorptions_[commit.position] = std::move(found));
 }
 

@@ -19,8 +19,8 @@ bool is_or_became(const std::string& node, const std::string& survivor,
   return node == survivor || std::ranges::count(absorbed, node, &AbsorbedNode::id) > 0;
 }
 
-const std::string& node_after(table::CommitPlace origin, const std::string& node,
-                              const std::vector<AbsorbedNode>& absorbed) {
+std::string node_after(table::CommitPlace origin, const std::string& node,
+                       const std::vector<AbsorbedNode>& absorbed) {
   for (const AbsorbedNode& each : absorbed) {
     if (each.origin == origin && each.id == node) return each.survivor;
   }

@@ -2,9 +2,10 @@
 #include "storage/search/embedding/prefixes.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
+
+#include "base/util/ascii.h"
 
 namespace braid::embedding {
 namespace {
@@ -15,10 +16,8 @@ std::string unescaped_prefix(std::string_view text) {
   std::string out;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::string_view digits = text.substr(at + 1, text[at] == '%' ? 2 : 0);
-    const char* const end = digits.data() + digits.size();
-    unsigned byte = 0;
-    const bool is_escape = digits.size() == 2 &&
-                           std::from_chars(digits.data(), end, byte, 16).ptr == end && byte < 0x80;
+    const unsigned byte = base::parse_number<unsigned>(digits, 16).value_or(0x80);
+    const bool is_escape = digits.size() == 2 && byte < 0x80;
     out += is_escape ? static_cast<char>(byte) : text[at];
     if (is_escape) at += 2;
   }
