@@ -190,7 +190,7 @@ Result<std::vector<table::Mark>> replay_marks(const history::Store& store,
     for (const table::Mark& mark : marks) {
       if (mark.kind == table::MarkKind::kMerged)
         for_all += table::replayed_item({mark.origin, replay.is_revert});
-      if (mark.kind != table::MarkKind::kReplayed || mark.table == TableId{}) continue;
+      if (mark.kind != table::MarkKind::kReplayed) continue;
       for (const table::Replay& earlier : table::replays_in(mark.detail)) {
         (mark.row == 0 ? for_all : by_row[mark.row]) +=
             table::replayed_item({earlier.commit, earlier.is_revert != replay.is_revert});
@@ -284,10 +284,6 @@ Result<MergePlan> plan_replay(const history::Store& store, const history::Commit
                three_way({inputs, changes, history, &joined}, decisions, context));
   if (merged.plan.commit) {
     BRAID_ASSIGN(merged.plan.commit->marks, replay_marks(store, replay, merged));
-    if (replay.commit && !replay.is_revert) {
-      merged.plan.commit->marks.push_back(
-          {.kind = table::MarkKind::kReplayed, .detail = table::replayed_item(replay)});
-    }
   }
   return completed(std::move(merged.plan), from.branch.head, to, context);
 }

@@ -8,7 +8,9 @@
 #include "base/util/references.h"
 #include "base/util/warnings.h"
 #include "storage/schema/vector_models.h"
-#include "txn/commit/marks_record.h"
+#include "txn/history/ancestry.h"
+#include "txn/history/history.h"
+#include "txn/history/picks.h"
 #include "txn/undo/missed_rows.h"
 #include "txn/undo/undo_draft.h"
 #include "txn/undo/undo_exactness.h"
@@ -349,17 +351,15 @@ class UndoPlanner {
 };
 
 /// The commit that a cherry-pick has applied, or 0 for another commit.
-Result<Position> picked_by(const history::Store& store, Position commit) {
-  BRAID_TRY(store.step_commit());
-  BRAID_ASSIGN(const log::Record record, log::read_one(store.log, commit));
-  BRAID_ASSIGN(const std::vector<table::Mark> marks, commit::marks_of(record));
-  for (const table::Mark& mark : marks) {
-    if (mark.kind != table::MarkKind::kReplayed || mark.table != TableId{}) continue;
-    for (const table::Replay& replay : table::replays_in(mark.detail)) {
-      if (replay.commit.position < commit) return replay.commit.position;
-    }
-  }
-  return Position{};
+Result<Position> picked_by(const CommitGraph& graph, Position commit) {
+  BRAID_TRY(graph.store().step_commit());
+  BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(graph.store(), commit));
+  const auto id = history::traced_pick(read.commit.batch.context.trace_id.value_or(""));
+  if (!id) return Position{};
+  const Result<history::Revision> found =
+      history::find_by_prefix(graph.index().root(), id->to_string());
+  if (!found && found.error().code() != ErrorCode::not_found) return found.error();
+  return found && *found && (*found)->position < commit ? (*found)->position : Position{};
 }
 
 /// The branch's newest cherry-pick of a commit that it lacks, or of a pick of that. Without one the
@@ -371,7 +371,7 @@ Result<manifest::CommitRef> find_pick(CommitGraph& graph, const manifest::Branch
   for (const Position position : sides.brought) {
     Position picked = position;
     while (picked > named.position) {
-      BRAID_ASSIGN(picked, picked_by(graph.store(), picked));
+      BRAID_ASSIGN(picked, picked_by(graph, picked));
     }
     if (picked != named.position) continue;
     BRAID_ASSIGN(const Commit* const pick, graph.at(position));
