@@ -385,8 +385,10 @@ class History {
     const std::vector<std::size_t> bases = bases_of(commits_, {ours}, theirs);
     if (is_contested_correction(ours, theirs, bases.front())) return;
     const std::size_t base = bases.front();
-    if (is_contested_removal(ours, theirs, base) || is_contested_removal(theirs, ours, base))
-      return;
+    for (const std::size_t each : bases) {
+      if (is_contested_removal(ours, theirs, each) || is_contested_removal(theirs, ours, each))
+        return;
+    }
     if (is_contested_update(commits_[ours].state, commits_[theirs].state, commits_[base].state))
       return;
     const MergeOptions options = merge_options();
