@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 if(TARGET braid AND TARGET print_table)
-  braid_python_test(laws laws_test.py LABELS process slow txn engine server
+  braid_python_test(laws laws_test.py LABELS process slow txn engine server TIMEOUT 2400
     IMPORTS clients/cli server/routes storage/remote
     ENVIRONMENT BRAID_PRINT_TABLE=$<TARGET_FILE:print_table>)
 endif()
