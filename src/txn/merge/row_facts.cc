@@ -9,10 +9,12 @@
 #include <utility>
 
 #include "base/value/value_codec.h"
+#include "braid/review_types.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/new_rows.h"
+#include "txn/merge/ruled_cells.h"
 
 namespace braid::merge {
 namespace {
@@ -36,7 +38,8 @@ class FactFinder {
       BRAID_ASSIGN(wants_absorptions_, either_may_have(MarkKind::kAbsorbed));
       wants_absorptions_ = wants_absorptions_ && sides_.history.is_merge() && is_shared(table_);
     }
-    if (type.is_schemaless && !table_.type().is_edge) {
+    if (type.is_schemaless ? !table_.type().is_edge
+                           : type.is_keyed() && sides_.history.is_merge()) {
       BRAID_ASSIGN(wants_ruled_, either_may_have(MarkKind::kRuled));
     }
     if (sides_.history.is_merge()) {
@@ -212,11 +215,22 @@ class FactFinder {
     return items;
   }
 
+  /// Whether two new rows with one `@key` differ in what the row rules read.
+  Result<bool> have_other_readers(const table::RowImage& ours,
+                                  const table::RowImage& theirs) const {
+    const manifest::Root& root = sides_.reach(kOurs).index().root();
+    BRAID_ASSIGN(const domain::RuledTypes rules,
+                 domain::read_ruled_types({root.view(), review::kDomain, root.position}));
+    return ruled_difference(rules, table_.type(), ours, theirs) != RuledDifference::kNone;
+  }
+
   /// A writer without row rules leaves no mark, so that of the other side counts for its label too.
   Result<bool> have_both_ruled(const std::string& id) const {
     BRAID_ASSIGN(const Sides<MaybeRow> rows, table_.rows(id));
     if (!rows[kOurs] || !rows[kTheirs] || rows[kOurs] == rows[kTheirs]) return false;
     if (!rows[kBase] && !sides_.history.is_merge()) return false;
+    if (!table_.type()->is_schemaless)
+      return rows[kBase] ? Result<bool>(false) : have_other_readers(*rows[kOurs], *rows[kTheirs]);
     Sides<std::set<std::string>> gained;
     for (const Side side : {kOurs, kTheirs}) {
       for (const std::string& label : table::labels_or_type(*rows[side])) {

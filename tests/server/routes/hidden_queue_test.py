@@ -30,6 +30,18 @@ class Queue(HiddenCase):
         self.assertEqual(self.submit("bob", "draft"), "merged")
         self.assertEqual((self.texts("bob"), self.texts("lead")), ([None], ["plan", None]))
 
+    def test_a_merge_does_not_mix_new_rows_with_one_key_and_other_readers(self):
+        self.start("row.shared = true",
+                   schema="node Doc { name: String @key  shared: Bool?  text: String? }")
+        self.draft("lead", "secret", "CREATE (:Doc {name: 'plan', text: 'secret'})")
+        self.draft("lead", "alike", "CREATE (:Doc {name: 'plan', shared: true, text: 'open'})")
+        self.write("ann", "CREATE (:Doc {name: 'plan', shared: true})")
+        self.run_as("lead", "branch merge", "secret", status=4)
+        self.run_as("lead", "branch merge", "secret", "--strategy", "ours")
+        self.assertEqual(self.texts("bob"), [None])
+        self.run_as("lead", "branch merge", "alike")
+        self.assertEqual(self.texts("bob"), ["open"])
+
     def test_work_at_a_row_that_was_hidden_meanwhile_needs_an_approval(self):
         self.start("row:Shared", PLAN)
         self.draft("ann", "edge", "MATCH (d:Doc) CREATE (:Note)-[:On]->(d)")

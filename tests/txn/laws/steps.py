@@ -519,7 +519,8 @@ def erase(w, actor):
         return
     spared = w.ledger.related(row)
     w.ledger.erase(row)
-    w.names = [w.marker() if name == row.name else name for name in w.names]
+    w.names = [w.marker() if name == row.name or name in w.ledger.erased else name
+               for name in w.names]
     w.heads = {}
     w.observe()
     for branch in before.keys() & w.rows.keys():
