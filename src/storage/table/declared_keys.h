@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/schema/evolution.h"
 #include "storage/schema/schema.h"
 #include "storage/table/change_set.h"
 
