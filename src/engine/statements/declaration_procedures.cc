@@ -2,6 +2,7 @@
 // `db.indexes` and `db.constraints`, which also supply the rows of SHOW INDEXES and SHOW
 // CONSTRAINTS.
 #include <algorithm>
+#include <deque>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "engine/statements/procedures/graph_procedure.h"
 #include "query/lang/cypher/declaration_text.h"
 #include "query/runtime/context.h"
+#include "storage/schema/bindings.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/text_analyzers.h"
 
@@ -70,7 +72,7 @@ Value::List shown_index(const schema::NamedDeclaration& index) {
           cypher::create_statement(index)};
 }
 
-Value::List shown_constraint(const schema::NamedDeclaration& constraint) {
+Value::List shown_constraint(const schema::NamedDeclaration& constraint, bool has_index) {
   return {
       shown_declaration_id(constraint),
       constraint.name,
@@ -78,9 +80,9 @@ Value::List shown_constraint(const schema::NamedDeclaration& constraint) {
       constraint.is_edge ? "RELATIONSHIP" : "NODE",
       names_or_null(constraint.labels),
       names_or_null(constraint.properties),
-      constraint.is_unique() ? Value(constraint.name) : Value(),
+      has_index ? Value(constraint.name) : Value(),
       constraint.types.empty() ? Value() : Value(cypher::constraint_types_text(constraint.types)),
-      constraint.is_unique() ? shown_index_options(constraint) : Value(),
+      has_index ? shown_index_options(constraint) : Value(),
       cypher::create_statement(constraint)};
 }
 
@@ -91,6 +93,15 @@ class DeclarationCursor final : public runtime::ProcedureCursor {
     for (const schema::NamedDeclaration& one : schema.document().named) {
       if (one.is_plan()) continue;
       if (one.is_unique() || one.is_constraint() == lists_constraints) listed_.push_back(&one);
+    }
+    for (const auto& [label, kind] : schema.bindings().kinds()) {
+      if (!lists_constraints || !kind.is_unique) continue;
+      schema::NamedDeclaration& key = keys_.emplace_back();
+      key.name = schema::key_constraint_name(label);
+      key.kind = schema::NamedDeclaration::Kind::unique;
+      key.labels = {label};
+      key.properties = kind.key;
+      listed_.push_back(&key);
     }
     std::ranges::sort(listed_, {}, &schema::NamedDeclaration::name);
   }
@@ -104,7 +115,9 @@ class DeclarationCursor final : public runtime::ProcedureCursor {
     if (next_ == listed_.size()) return false;
     const schema::NamedDeclaration& one = *listed_[next_++];
     row.clear();
-    for (const Value& value : lists_constraints_ ? shown_constraint(one) : shown_index(one)) {
+    const bool has_index = one.is_unique() && std::ranges::count(keys_, one) == 0;
+    for (const Value& value :
+         lists_constraints_ ? shown_constraint(one, has_index) : shown_index(one)) {
       BRAID_ASSIGN(row.emplace_back(), datum::from_value(value));
     }
     return true;
@@ -112,6 +125,8 @@ class DeclarationCursor final : public runtime::ProcedureCursor {
 
  private:
   bool lists_constraints_;
+  /// The keys of the plan, as the constraints that they amount to.
+  std::deque<schema::NamedDeclaration> keys_;
   std::vector<const schema::NamedDeclaration*> listed_;
   std::size_t next_ = 0;
 };

@@ -194,13 +194,17 @@ write::WriteRequest mutation_request(GraphCore& core, const QueryText& query,
     }
     auto plan = repeatable_plan(options, write::WhenTouched::kPreparedAgain);
     // Whoever asks again gets the same time and ids (T6).
-    plan.build = [&core, compiled, found, vectors, values = std::move(values),
+    plan.build = [&core, compiled, found, vectors, returned, values = std::move(values),
                   writes = table_writes_of(compiled, options), fresh_ids = std::move(fresh_ids),
                   asked = request_for_write(core, options), allowance = plan.allowance](
                      const table::Image& image) -> Result<table::BuiltChanges> {
       runtime::Request how = asked;
       how.limits = limits_of_run(*allowance, std::move(how.limits));
-      table::MutationBuilder builder(image, {(*core.writer())->hash_salt(), vectors.get()});
+      if (returned != nullptr) returned->warnings.clear();
+      table::MutationBuilder builder(
+          image, {.hash_salt = (*core.writer())->hash_salt(),
+                  .vectors = vectors.get(),
+                  .warnings = returned != nullptr ? &returned->warnings : nullptr});
       const datum::Budget budget(how.clock, how.limits);
       builder.watch([&budget] { return budget.poll(); });
       const auto applied = runtime::apply_writes(

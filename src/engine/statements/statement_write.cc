@@ -121,8 +121,10 @@ struct StatementBuild {
       returned->counts = execution.counts();
       returned->warnings = execution.warnings();
     }
+    table::MutationBuilder::Options building{hash_salt, vectors.get()};
+    if (output.returned != nullptr) building.warnings = &output.returned->warnings;
     return execution.changes(
-        table::MutationBuilder(image, {hash_salt, vectors.get()}),
+        table::MutationBuilder(image, building),
         allowance->is_in_sequencer ? env::Crew() : env::Crew(core.env().workers, 0));
   }
 };

@@ -47,6 +47,11 @@ bool is_guessed_integer_key(const NamedList& plan, const NodeKind& kind) {
 
 }  // namespace
 
+bool has_unique_key(const NamedDeclaration* plan) {
+  const auto key = arguments_of(plan, "key");
+  return !key.empty() && !std::ranges::equal(key, arguments_of(plan, "not_unique"));
+}
+
 std::vector<std::string> properties_of(const RecordType& type,
                                        std::span<const std::string> columns) {
   std::vector<std::string> names(columns.begin(), columns.end());
@@ -85,6 +90,7 @@ void Bindings::add_kind(const Schema& schema, const NamedList& plan, const std::
   const NamedDeclaration* const own = find_plan(plan, false, label);
   NodeKind kind{{label, type}};
   if (!type->is_keyed()) kind.key = properties_of(*type, arguments_of(own, "key"));
+  kind.is_unique = !kind.key.empty() && has_unique_key(own);
   for (const std::string& name : kind.key) {
     properties_.insert(name);
     kind.key_types.push_back(type->is_schemaless ? planned_type_of(own, name) : "");
@@ -130,7 +136,6 @@ void Bindings::add_reference(const Schema& schema, const NamedList& plan,
   for (const KeyColumns* const columns : {&added.column, &added.referred})
     properties_.insert(columns->key.begin(), columns->key.end());
   kinds_.at(added.owner->label).references.push_back(&added);
-  kinds_.at(added.target->label).referrers.push_back(&added);
 }
 
 const NodeKind* Bindings::find(std::string_view label) const {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The keys and foreign keys of a plan, resolved against a schema. They bind every writer
-// (docs/user/data/keys.md).
+// The keys and foreign keys of a plan, resolved against a schema. A key binds every writer, and
+// a foreign key only tells loads which edges to make (docs/user/data/keys.md).
 // Layer: schema.
 // Threads: immutable; any thread may read.
 #pragma once
@@ -33,6 +33,8 @@ struct Reference;
 
 /// The nodes of one type or label. `key` is empty unless the plan gives them one.
 struct NodeKind : KeyColumns {
+  /// The key is a constraint. Otherwise it only identifies the rows of loads.
+  bool is_unique = false;
   /// A new node takes its key as its id, or this and its key.
   std::string prefix = {};
   bool is_prefixed = false;
@@ -42,12 +44,11 @@ struct NodeKind : KeyColumns {
   std::uint32_t number = 0;
   /// In a schemaless graph, the word of the clause `column` for each member of the key, if any.
   std::vector<std::string> key_types = {};
-  /// The foreign keys that these nodes have, and those that refer to them.
+  /// The foreign keys that these nodes have.
   std::vector<const Reference*> references = {};
-  std::vector<const Reference*> referrers = {};
 };
 
-/// A foreign key, whose column decides its edges.
+/// A foreign key, from whose column loads make edges.
 struct Reference {
   /// The type of the edges.
   std::string name;
@@ -92,6 +93,11 @@ class Bindings {
   std::vector<Reference> unresolved_;
   std::set<std::string, std::less<>> properties_;
 };
+
+/// The name under which SHOW CONSTRAINTS lists the planned key of a label.
+inline std::string key_constraint_name(const std::string& label) { return "key_of_" + label; }
+/// Whether the plan has a key, and DROP CONSTRAINT has not allowed it to repeat. It may be null.
+bool has_unique_key(const NamedDeclaration* plan);
 
 /// The properties that these columns fill. Those that fill none keep their names.
 std::vector<std::string> properties_of(const RecordType& type,

@@ -46,6 +46,7 @@ constexpr ClauseForm kClauseForms[] = {
     {"file", "PATTERN", true},
     {"key", "COLUMN...", false, false},
     {"former_key", "COLUMN...", false, false, {}, Use::kNote},
+    {"not_unique", "COLUMN...", false, false, {}, Use::kNote},
     {"id_space", "NAME", false, false},
     {"branch_prefix", "", false, false},
     {"from", "COLUMN, TYPE", false, true},

@@ -7,6 +7,8 @@
 
 #include "base/util/hash.h"
 #include "base/util/warnings.h"
+#include "storage/schema/bindings.h"
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/named_rules.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/vector_models.h"
@@ -89,7 +91,24 @@ Status create_named(const Schema* base, Document& document, const NamedEdit& edi
   return Unit{};
 }
 
-Status drop_named(Document& document, const NamedEdit& edit) {
+/// The plan keeps the key, by which loads find their rows. Returns false if no key has the name.
+bool drop_planned_key(const Schema& base, Document& document, const std::string& name) {
+  for (std::size_t i = 0; i < document.named.size(); ++i) {
+    if (!has_unique_key(&document.named[i])) continue;
+    NamedDeclaration plan = document.named[i];
+    const NodeKind* const kind = base.bindings().find(plan.labels.front());
+    if (kind == nullptr || !kind->is_unique || key_constraint_name(kind->label) != name) continue;
+    LoadClause dropped{"not_unique", find_clause(&plan, "key")->arguments};
+    std::erase_if(plan.clauses, [&](const LoadClause& each) { return each.word == dropped.word; });
+    add_clause(plan, std::move(dropped));
+    document.named.erase(i);
+    document.named.push_back(std::move(plan));
+    return true;
+  }
+  return false;
+}
+
+Status drop_named(const Schema& base, Document& document, const NamedEdit& edit) {
   const bool is_constraint = edit.action == NamedEdit::Action::drop_constraint;
   const std::string& name = edit.declaration.name;
   const auto found = std::ranges::find(document.named, name, &NamedDeclaration::name);
@@ -98,6 +117,7 @@ Status drop_named(Document& document, const NamedEdit& edit) {
     document.named.erase(found.index());
     return Unit{};
   }
+  if (is_constraint && drop_planned_key(base, document, name)) return Unit{};
   const char* const reason = is_constraint ? "ConstraintDropFailed" : "IndexDropFailed";
   if (exists && found->is_unique()) {
     return Error(ErrorCode::bad_request,
@@ -135,7 +155,7 @@ Result<std::vector<Warning>> apply_edits(const Schema& base, Document& document,
           document.named.erase(i);
       }
     } else {
-      BRAID_TRY(drop_named(document, edit));
+      BRAID_TRY(drop_named(base, document, edit));
     }
   }
   return warnings;

@@ -10,6 +10,7 @@
 #include "base/util/assert.h"
 #include "base/util/text_order.h"
 #include "base/value/value_codec.h"
+#include "storage/schema/bindings.h"
 #include "storage/state/keys.h"
 #include "storage/table/conflict_terms.h"
 #include "storage/table/edge_tables.h"
@@ -55,6 +56,7 @@ MutationBuilder::MutationBuilder(const Image& image, const Options& options)
     : image_(image),
       plan_(options.is_bound && !image.schema().bindings().empty() ? &image.schema().bindings()
                                                                    : nullptr),
+      warnings_(options.warnings),
       vectors_(options.vectors),
       hash_(options.hash_salt),
       marker_(image, options.hash_salt) {}
@@ -315,10 +317,6 @@ Status MutationBuilder::take_away(Table& table, Row row) {
   row.now.reset();
   table.removed += 1;
   if (row.before.stamp == Position{} || row.before.is_out_of_hash) return Unit{};
-  if (plan_ != nullptr && table.is_edge) {
-    std::ranges::move(PlanBinder::links_of(*plan_, *table.type, row.before.row),
-                      std::back_inserter(removed_links_));
-  }
   // Many may go: of what is gone, only where it was is kept.
   BRAID_TRY(load_hashed_values(*table.type, &row.before.row, nullptr));
   hash_.replace(*table.type, table.is_edge, &row.before.row, nullptr);
@@ -443,14 +441,12 @@ Status MutationBuilder::settle(Table& table, Row row, PendingRows::Table& out) {
     if (was_there && all_unique_tuples(type, before.row) != all_unique_tuples(type, *now))
       table.changes_tuples = true;
     change.row = *std::move(now);
-    // The count of derived edges could tell of a hidden node.
-    const auto counted = before.ordinal == kDerivedOrdinal && image_.is_restricted() ? 0U : 1U;
     if (was_there) {
       change.kind = ChangeKind::update;
       if (type.is_schemaless) note_kept_keys(before.row, change);
-      (table.is_edge ? counts_.edges_updated : counts_.nodes_updated) += counted;
+      (table.is_edge ? counts_.edges_updated : counts_.nodes_updated) += 1;
     } else {
-      (table.is_edge ? counts_.edges_inserted : counts_.nodes_inserted) += counted;
+      (table.is_edge ? counts_.edges_inserted : counts_.nodes_inserted) += 1;
     }
     BRAID_TRY(validate_row({type, change, before.ordinal}, poll_));
   }

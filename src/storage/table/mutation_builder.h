@@ -23,9 +23,9 @@
 #include <vector>
 
 #include "braid/result.h"
+#include "braid/warning.h"
 #include "storage/table/change_builder.h"
 #include "storage/table/image.h"
-#include "storage/table/plan_binder.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/rows_by_id.h"
 #include "storage/table/validators.h"
@@ -43,8 +43,10 @@ class MutationBuilder {
     std::uint64_t hash_salt = 0;
     /// Computes the vectors of inserts and updates. Null: that of a changed text is cleared.
     VectorSource* vectors = nullptr;
-    /// Whether the keys and foreign keys of the plan hold for the rows (plan_binder.h).
+    /// Whether the keys of the plan hold for the rows (plan_binder.h).
     bool is_bound = true;
+    /// finish() appends the notes about the rows, unless it is null.
+    std::vector<Warning>* warnings = nullptr;
   };
   /// The image outlives the builder.
   MutationBuilder(const Image& image, const Options& options);
@@ -228,15 +230,14 @@ class MutationBuilder {
   /// Merges the edited rows into the settled ones.
   Status settle_edited(Table& table, PendingRows::Table& out);
 
-  /// Checks the keys of the plan, and derives the edges of its foreign keys (mutation_bindings.cc).
+  /// Checks the keys of the plan, and notes the changed foreign keys (mutation_bindings.cc).
   class Binding;
   Status bind_to_plan();
 
   const Image& image_;
   /// Null if the plan binds no row.
   const schema::Bindings* plan_;
-  /// The removed edges that a foreign key may decide.
-  std::vector<PlanBinder::Link> removed_links_;
+  std::vector<Warning>* warnings_;
   VectorSource* vectors_;
   /// Those of the image. Null until assign_vectors() is first called.
   std::shared_ptr<VectorSource> stored_vectors_;

@@ -8,6 +8,7 @@
 #include "base/util/text_order.h"
 #include "base/value/document.h"
 #include "base/value/value_codec.h"
+#include "storage/schema/bindings.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/effects.h"
 #include "storage/table/embedded_vectors.h"

@@ -223,10 +223,4 @@ Result<std::string> unused_id(std::string_view seed, std::uint64_t& number,
   }
 }
 
-std::string edge_seed(const schema::Reference& reference, const std::string& owner,
-                      const std::string& target) {
-  return fmt::format("{}\n{}\n{}\n{}{}", reference.name, reference.owner->label, owner.size(),
-                     owner, target);
-}
-
 }  // namespace braid::table

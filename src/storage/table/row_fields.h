@@ -70,9 +70,5 @@ Result<std::string> id_for_key(const schema::NodeKind& kind, const std::string& 
 /// The first of the ids for `seed` from `number` on that is not used. It advances `number`.
 Result<std::string> unused_id(std::string_view seed, std::uint64_t& number,
                               const IsIdUsed& is_used);
-/// The seed for the id of a foreign key's edge. `target` is empty unless the key is a list, so that
-/// two branches conflict if they give one row different keys.
-std::string edge_seed(const schema::Reference& reference, const std::string& owner,
-                      const std::string& target);
 
 }  // namespace braid::table

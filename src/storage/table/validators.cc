@@ -137,7 +137,7 @@ class EndpointCheck {
     find(to_.id, &RowImage::dst, begin, end, targets);
     for (std::size_t at = begin; at < end; ++at) {
       const RowRef edge = row_at(table_, at);
-      if (edge.change.kind == ChangeKind::remove || edge.ordinal == kDerivedOrdinal) continue;
+      if (edge.change.kind == ChangeKind::remove) continue;
       BRAID_TRY(rows_.step(at));
       BRAID_TRY(validate_endpoint(rows_, edge, from_, edge.change.row.src, "from",
                                   sources[at - begin], footprint));
@@ -472,7 +472,7 @@ Result<std::optional<std::string>> PendingRows::unique_holder(TableId table, std
 Error row_error(ErrorCode code, std::string message, const schema::RecordType& type,
                 std::size_t ordinal, std::string_view id) {
   Error error(code, std::move(message));
-  if (ordinal < kDerivedOrdinal) error = error.with("row", ordinal);
+  if (ordinal != kNoOrdinal) error = error.with("row", ordinal);
   return error.with("type", type.name).with("id", beginning_of(id));
 }
 
@@ -526,8 +526,7 @@ Status validate_image(const PendingRows& rows, Footprint& footprint, const env::
     const PendingRows::Table& of = table;
     for (std::size_t at = 0; rows.image().is_restricted() && at < of.changes.size(); ++at) {
       BRAID_TRY(rows.step(at));
-      if (of.ordinals[at] != kDerivedOrdinal)
-        BRAID_TRY(check_row_security(rows.image(), row_at(of, at)));
+      BRAID_TRY(check_row_security(rows.image(), row_at(of, at)));
     }
     for (const std::uint32_t ordinal : uniques_of_rows(of)) {
       checks.add([&rows, &of, ordinal](Footprint& read) {

@@ -105,8 +105,6 @@ class PendingRows {
 
 /// The ordinal of a row that the client did not name.
 inline constexpr std::size_t kNoOrdinal = std::numeric_limits<std::size_t>::max();
-/// The same for an edge that follows from a foreign key. Like a cascade, it ignores row rules.
-inline constexpr std::size_t kDerivedOrdinal = kNoOrdinal - 1;
 
 /// A row as it will be, with what errors need.
 struct RowRef {

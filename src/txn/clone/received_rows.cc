@@ -8,8 +8,8 @@
 
 #include "storage/table/effects.h"
 #include "txn/history/private_fork.h"
-#include "txn/merge/bound_draft.h"
 #include "txn/merge/ordered_lookup.h"
+#include "txn/merge/violations.h"
 #include "txn/migration/migration_checks.h"
 
 namespace braid::clones {
@@ -26,7 +26,7 @@ Error refusal_of(const merge::Violation& violation) {
 Status check_draft(merge::Draft& draft) {
   BRAID_ASSIGN(const std::vector<merge::Violation> violations, merge::find_violations(draft));
   if (!violations.empty()) return refusal_of(violations.front());
-  return merge::check_references(draft);
+  return Unit{};
 }
 
 Status check_key(const schema::RecordType& type, const table::RowImage& row) {

@@ -11,9 +11,7 @@
 
 #include "base/env/real.h"
 #include "braid/caller.h"
-#include "storage/table/hidden_references.h"
 #include "storage/table/row_filter.h"
-#include "txn/commit/clone_state.h"
 #include "txn/commit/conditions.h"
 #include "txn/history/branches.h"
 #include "txn/history/topologies.h"
@@ -127,7 +125,7 @@ class LoadAttempts {
   /// Builds all rows at once, in memory.
   Result<table::BuiltChanges> build_in_memory(const table::Image& image) {
     BRAID_ASSIGN(const table::PackedRows all, rows_.all());
-    return table::build_bound_changes(all, build_, image, limits_.go_on);
+    return table::build_changes(all, build_, image, limits_.go_on);
   }
 
   /// Adds what depends on the image: the tables of edges, and the edges of foreign keys.
@@ -225,7 +223,6 @@ class LoadAttempts {
   }
 
   Result<StagedPieces> stage(const table::Image& image, const Ulid& operation) const {
-    BRAID_TRY(table::check_pieces_bind(image, rows_.types()));
     const std::size_t threads = piece_threads();
     PieceOptions pieces{
         .build = build_,
@@ -321,7 +318,7 @@ class LoadAttempts {
                     grown = grown_, kept_alive = catalog_,
                     gaps = vector_gaps_](const table::Image& of) {
       Result<table::BuiltChanges> built =
-          table::build_bound_changes(*rows, build, of, [&budget] { return budget.poll(); });
+          table::build_changes(*rows, build, of, [&budget] { return budget.poll(); });
       if (built) built->footprint.add(reads);
       if (built) built->counts.vector_gaps = gaps;
       if (built && !built->changes.empty())
@@ -501,8 +498,7 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   const bool is_alone = root->branches.size() == 1 && !root->branches.has_several() && !forking;
   PlannedRows planned{rows, bad_rows, limits, write_mode_of(options.mode), is_alone, true, refresh};
   planned.folder = writer.options().folder;
-  BRAID_ASSIGN(auto first_names, commit::first_names_of(*root));
-  planned.id_basis = {writer.store().graph, std::move(first_names)};
+  BRAID_ASSIGN(planned.id_basis, id_basis_of(writer, *root));
   planned.sources = [&] { return merge::sources_of(writer.store(), {root, branch, image}); };
   BRAID_TRY(read_plan(options, image.schema(), planned));
   BRAID_ASSIGN(
@@ -560,6 +556,8 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
   rows.limit([&] { return check_fits_transaction(rows, options, transaction.bytes_max); });
   BadRows bad_rows(options, limits);
   PlannedRows planned{rows, bad_rows, limits, write_mode_of(options.mode)};
+  BRAID_ASSIGN(const auto root, writer.root());
+  BRAID_ASSIGN(planned.id_basis, id_basis_of(writer, *root));
   BRAID_TRY(read_plan(options, image.schema(), planned));
   BRAID_ASSIGN(request, read_or_report(std::move(sources),
                                        {writer.env(), image.schema(), options, crew, progress, rows,

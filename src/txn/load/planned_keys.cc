@@ -235,6 +235,17 @@ class KeyedIds {
     return own && !own->empty() ? std::optional<std::string>() : id;
   }
 
+  /// A node that row rules hide keeps its key too. The builders report one that has the same id.
+  Status check_hidden_holders(const NodeKind& kind, const std::string& key, const std::string& id) {
+    if (!kind.is_unique || !image_.may_hide(kind.type->id)) return Unit{};
+    BRAID_ASSIGN(const std::vector<std::string> holders, with_hidden_.find(kind, key));
+    for (const std::string& holder : holders) {
+      BRAID_ASSIGN(const bool is_hidden, image_.hides(kind.type->id, holder));
+      if (is_hidden && holder != id) return table::repeated_key(kind, key);
+    }
+    return Unit{};
+  }
+
   Result<std::string> id_for(const NodeKind& kind, const std::string& key, const RowFields* node) {
     BRAID_ASSIGN(std::optional<std::string> id, known_id(kind, key));
     if (id) return *std::move(id);
@@ -248,6 +259,7 @@ class KeyedIds {
       load_.keyed_labels.insert(kind.label);
       BRAID_ASSIGN(id, table::id_for_key(kind, key, !load_.is_only_branch,
                                          std::bind_front(&KeyedIds::is_used, this, kind.type->id)));
+      if (node != nullptr) BRAID_TRY(check_hidden_holders(kind, key, *id));
     }
     return take(kind, key, *std::move(id));
   }
@@ -356,12 +368,14 @@ class KeyedIds {
     BRAID_TRY(map_.set({row.type->id, *row.id, kTaken}));
     if (key.empty()) return Unit{};
     BRAID_TRY(map_.set({row.type->id, *row.id, kRestated}));
+    if (!kind.is_unique) return Unit{};
     BRAID_ASSIGN(const auto loaded, known_id(kind, key));
     BRAID_ASSIGN(const std::vector<std::string> holders, stored_.find(kind, key));
     const bool has_had_it = std::ranges::count(holders, *row.id) > 0;
     if (loaded && loaded != row.id && !has_had_it) return repeated_by_own_id(kind, key);
     BRAID_TRY(take(kind, key, *row.id));
     if (has_had_it || load_.mode == table::WriteMode::overwrite) return Unit{};
+    BRAID_TRY(check_hidden_holders(kind, key, *row.id));
     load_.keyed_labels.insert(kind.label);
     for (const std::string& holder : holders) rivals_.push_back({&kind, key, holder, row.ordinal});
     // A refresh deletes the rows that have left, and its merge then checks the keys.
@@ -440,6 +454,7 @@ class KeyedIds {
   const schema::Bindings kinds_;
   table::SpillMap map_;
   table::NodeFinder stored_{image_, load_.finder_limits()};
+  table::NodeFinder with_hidden_{image_.whole(), load_.finder_limits()};
   /// By the kind of the nodes and the type of the edges, which is empty for tables of the nodes.
   std::map<std::pair<const NodeKind*, std::string>, TargetColumn> former_;
   const bool has_unknown_endpoints_ = load_.rows.has_unknown_endpoints();

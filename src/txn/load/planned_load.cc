@@ -6,6 +6,7 @@
 
 #include "storage/schema/parser.h"
 #include "storage/table/conflict_terms.h"
+#include "txn/commit/clone_state.h"
 #include "txn/load/planned_facts.h"
 #include "txn/load/refresh_load.h"
 #include "txn/write/writer.h"
@@ -22,6 +23,11 @@ Status read_plan(const LoadOptions& options, const schema::Schema& schema, Plann
     rows.given = given.named;
   }
   return rows.follow(schema);
+}
+
+Result<table::IdBasis> id_basis_of(const Writer& writer, const manifest::Root& root) {
+  BRAID_ASSIGN(auto first_names, commit::first_names_of(root));
+  return table::IdBasis{writer.store().graph, std::move(first_names)};
 }
 
 Status PlannedAttempts::identify(const table::Image& image) {

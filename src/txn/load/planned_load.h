@@ -14,6 +14,8 @@ namespace braid::write {
 
 /// Sets PlannedRows::given and PlannedRows::plan. Errors: those of the text.
 Status read_plan(const LoadOptions& options, const schema::Schema& schema, PlannedRows& rows);
+/// For PlannedRows::id_basis.
+Result<table::IdBasis> id_basis_of(const Writer& writer, const manifest::Root& root);
 
 class PlannedAttempts {
  public:

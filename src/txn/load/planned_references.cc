@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The edges of a foreign key follow from the property that holds it. A load settles them for its
-// own nodes, and for the stored nodes that refer to a node that it adds or deletes.
+// A load makes the edges of a foreign key for the rows whose column it states, and for the stored
+// rows that refer to a node that it adds or deletes. Other writers may have changed those edges, so
+// a stored row gets an edge only while it has fewer edges than keys.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -11,10 +12,11 @@
 #include "base/env/cap.h"
 #include "base/util/hash.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "storage/schema/column_names.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/conflict_terms.h"
+#include "storage/table/foreign_keys.h"
 #include "storage/table/label_scan.h"
-#include "storage/table/plan_binder.h"
 #include "txn/load/planned_foreign_key.h"
 #include "txn/load/planned_rows.h"
 #include "txn/load/refresh_load.h"
@@ -53,7 +55,7 @@ class ReferenceEdges {
     }
     BRAID_TRY(for_each_node(&ReferenceEdges::note_loaded_node));
     if (std::ranges::any_of(references_, &PlannedReference::has_loaded_edges))
-      BRAID_TRY(rows_.for_each(true, std::bind_front(&ReferenceEdges::check_loaded_edge, this)));
+      BRAID_TRY(rows_.for_each(true, std::bind_front(&ReferenceEdges::note_stated_edge, this)));
     if (has_generated_ids_) BRAID_TRY(rows_.rewrite(SIZE_MAX, state_node_ids));
     if (updated_rows_ > kLookupsMax() && !image_.is_restricted()) BRAID_TRY(sum_stored_edges());
     BRAID_TRY(for_each_node(&ReferenceEdges::settle_loaded));
@@ -84,37 +86,36 @@ class ReferenceEdges {
   /// What the map says of a node, in the space NodeKind::number. Space 0 has the loaded edges.
   enum State : std::uint8_t { kUnknown, kAbsent, kStored, kLoaded, kAdded };
   using Ids = std::set<std::string>;
+  /// The nodes that the column of a row names after the load.
+  struct Named {
+    std::vector<std::string> keys;
+    bool is_list = false;
+    Ids targets = {};
+    /// Those that the load brings.
+    Ids arrived = {};
+    /// The first key that names no node, and the first whose node the load takes away.
+    std::string dangling = {};
+    std::string lost = {};
+  };
   using NodeStep = Status (ReferenceEdges::*)(const table::RowWrite&, const NodeKind&,
                                               const std::string&);
-
-  /// The ids that the stored node with this key may have.
-  Result<std::vector<std::string>> ids_of(const PlannedReference& reference,
-                                          const std::string& key) {
-    if (reference.targets != nullptr) return reference.targets->ids_before(key);
-    return table::ids_of_key(reference, key);
-  }
 
   static void rely_on(const NodeKind& kind, table::Footprint& reads) {
     table::Predicate& all = reads.predicates.emplace_back(table::Predicate{kind.type->id, nullptr});
     if (kind.type->is_schemaless) all.terms.push_back({table::label_term(all.table, kind.label)});
   }
 
-  /// The stored edges of the reference, by their other ends.
-  Result<std::multimap<std::string, table::RowImage>> edges_of(const PlannedReference& reference,
-                                                               const std::string& node) const {
-    std::multimap<std::string, table::RowImage> found;
-    if (reference.loses_edges) return found;
-    const auto add = [&](const table::AdjacentEdge& edge) -> Status {
-      BRAID_ASSIGN(table::StoredRow stored, image_.read(reference.table->id, edge.pointer));
-      std::string other = reference.is_reversed ? stored.row.src : stored.row.dst;
-      if (RowFields(*reference.table, stored.row).has_label(reference.name))
-        found.emplace(std::move(other), std::move(stored.row));
-      return Unit{};
-    };
-    BRAID_TRY(image_.edges(reference.table->id, node,
-                           reference.is_reversed ? state::Direction::kIn : state::Direction::kOut,
-                           add));
-    return found;
+  /// The key of the map for a stated edge. With an empty `target`, it is for any edge of the owner.
+  static std::string stated_key(const PlannedReference& reference, const std::string& owner,
+                                const std::string& target) {
+    return fmt::format("{}\n{}\n{}{}", reference.name, owner.size(), owner, target);
+  }
+
+  /// Whether the edge brings an id that Braid has generated.
+  bool is_exported(const table::RowWrite& edge) {
+    const PlannedTable* const table = load_.table_in(rows_.file_of(edge.ordinal));
+    return load_.refresh == nullptr && (table == nullptr || !table->has_matched_ids) && edge.id &&
+           Ulid::parse(*edge.id);
   }
 
   /// Calls `visit(reference, owner, target)` for each foreign key that has edges of this type.
@@ -140,8 +141,9 @@ class ReferenceEdges {
                             const std::string& target) -> Status {
         each.has_loaded_edges = true;
         each.loses_edges = load_.mode == table::WriteMode::overwrite;
-        BRAID_TRY(map_.set({each.table->id, table::edge_seed(each, node, target)}));
-        BRAID_ASSIGN(auto stored, edges_of(each, node));
+        each.has_exported_edges = each.has_exported_edges || is_exported(edge);
+        BRAID_TRY(map_.set({each.table->id, stated_key(each, node, target)}));
+        BRAID_ASSIGN(auto stored, each.edges_of(image_, node));
         const auto same = stored.find(target);
         if (same == stored.end()) return Unit{};
         if (!has_values(RowFields(edge))) {
@@ -149,10 +151,10 @@ class ReferenceEdges {
           is_repeated[edge.ordinal] = true;
           return Unit{};
         }
-        if (edge.id == same->second.id || each.table->is_keyed()) return Unit{};
-        if (!has_values(RowFields(*each.table, same->second)))
-          return remove(*each.table, std::move(same->second.id));
-        return rows_.locate(table::edge_of_foreign_key(each).with("row", edge.ordinal));
+        if (edge.id == same->second.id || each.table->is_keyed() ||
+            has_values(RowFields(*each.table, same->second)))
+          return Unit{};
+        return remove(*each.table, std::move(same->second.id));
       };
       return for_each_link(edge, unknown, note);
     }));
@@ -165,52 +167,26 @@ class ReferenceEdges {
     return has_any;
   }
 
-  /// The keys that a node has after the load. They are absent unless it has the foreign key.
-  Result<std::optional<std::vector<std::string>>> final_keys(const PlannedReference& reference,
-                                                             const std::string& node) {
-    std::optional<std::vector<std::string>> keys;
-    BRAID_ASSIGN(const auto loaded, map_.get_text(keys_key(reference, node)));
-    if (loaded) {
-      keys.emplace();
-      for (base::ByteReader in(*loaded); in.remaining() > 0 && !in.failed();)
-        keys->emplace_back(in.bytes());
-      return keys;
-    }
-    BRAID_ASSIGN(const auto stored, image_.row(reference.owner->type->id, node));
-    if (stored && RowFields(*reference.owner->type, stored->row).has_label(reference.owner->label))
-      keys = RowFields(*reference.owner->type, stored->row).keys(reference.column);
-    return keys;
-  }
-
-  /// A stated edge must be one that the foreign key gives.
-  Status check_loaded_edge(table::RowWrite& edge, table::UnknownEndpoints unknown) {
-    const auto check = [&](const PlannedReference& each, const std::string& node,
-                           const std::string& target) -> Status {
-      BRAID_ASSIGN(const auto keys, final_keys(each, node));
-      if (!keys) return Unit{};
-      for (const std::string& key : *keys) {
-        BRAID_ASSIGN(const auto named, find_target(each, key));
-        if (named.first == target) return Unit{};
-      }
+  /// A stated edge takes the place of the only one that the column would give.
+  Status note_stated_edge(table::RowWrite& edge, table::UnknownEndpoints unknown) {
+    const auto note = [&](const PlannedReference& each, const std::string& node,
+                          const std::string& target) -> Status {
       BRAID_ASSIGN(const std::uint64_t state, map_.get({{}, target, each.target->number}));
       BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, *each.target, target));
       if (state < kLoaded && !is_stored) return Unit{};
-      return rows_.locate(table::edge_of_foreign_key(each).with("row", edge.ordinal));
+      return map_.set({each.table->id, stated_key(each, node, {})});
     };
-    return for_each_link(edge, unknown, check);
+    return for_each_link(edge, unknown, note);
   }
 
-  Status note_keys(const PlannedReference& reference, const RowFields& node,
-                   const std::string& id) {
-    const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
-    if (load_.mode == table::WriteMode::merge &&
-        std::ranges::any_of(reference.column.key, is_absent)) {
-      BRAID_ASSIGN(const auto stored, image_.find(reference.owner->type->id, id));
-      if (stored) return Unit{};
-    }
-    base::ByteWriter keys;
-    for (const std::string& key : node.keys(reference.column)) keys.bytes(key);
-    return map_.set_text(keys_key(reference, id), keys.view());
+  Result<bool> is_stated(const PlannedReference& reference, const std::string& node,
+                         const std::string& target, bool is_list) const {
+    if (!reference.has_loaded_edges || reference.has_exported_edges)
+      return reference.has_exported_edges;
+    const TableId table = reference.table->id;
+    BRAID_ASSIGN(const bool is_same, map_.contains({table, stated_key(reference, node, target)}));
+    if (is_same || is_list) return is_same;
+    return map_.contains({table, stated_key(reference, node, {})});
   }
 
   Status for_each_node(NodeStep step) {
@@ -230,8 +206,6 @@ class ReferenceEdges {
     has_generated_ids_ = has_generated_ids_ || (!node.id && !node.type->is_keyed());
     if (load_.mode == table::WriteMode::overwrite) overwritten_.insert(&kind);
     for (PlannedReference& each : references_) {
-      if (each.owner == &kind && each.has_loaded_edges)
-        BRAID_TRY(note_keys(each, RowFields(node), id));
       if (each.targets == nullptr || each.target != &kind) continue;
       BRAID_ASSIGN(const bool is_other, each.targets->add_loaded(RowFields(node), id, load_.mode));
       each.has_other_targets = each.has_other_targets || is_other;
@@ -260,16 +234,18 @@ class ReferenceEdges {
   }
 
   /// The id of the node that has this key after the load, or none, and whether that is new.
+  /// `may_borrow`: in a refresh, it may be a node that only the target has.
   Result<std::pair<std::string, bool>> find_target(const PlannedReference& reference,
-                                                   const std::string& key) {
+                                                   const std::string& key, bool may_borrow) {
     const NodeKind& kind = *reference.target;
-    BRAID_ASSIGN(std::vector<std::string> ids, ids_of(reference, key));
+    BRAID_ASSIGN(std::vector<std::string> ids, reference.ids_before(key));
     bool is_lost = false;
     if (reference.targets != nullptr) {
+      const std::vector<std::string> before = ids;
       if (overwritten_.contains(&kind)) ids.clear();
       BRAID_TRY(drop_replaced(reference, key, ids));
       BRAID_ASSIGN(std::string id, reference.targets->id_after(key, ids));
-      const bool is_other = std::ranges::count(ids, id) == 0;
+      const bool is_other = std::ranges::count(before, id) == 0;
       if (!id.empty()) return std::pair(std::move(id), is_other);
       is_lost = !std::exchange(ids, {}).empty();
     }
@@ -282,21 +258,63 @@ class ReferenceEdges {
       }
       if (state >= kStored) return std::pair(std::move(id), state == kAdded);
     }
-    if (load_.refresh == nullptr || is_lost) return std::pair(std::string(), is_lost);
-    BRAID_ASSIGN(const auto id,
-                 load_.refresh->find_in_target(load_, kind, reference.referred, key));
+    if (load_.refresh == nullptr || is_lost || !may_borrow)
+      return std::pair(std::string(), is_lost);
+    BRAID_ASSIGN(auto id, load_.refresh->find_in_target(load_, kind, reference.referred, key));
+    if (id && reference.targets != nullptr) {
+      // A statement may have given this key to a node that the files know by another.
+      BRAID_ASSIGN(const auto known, image_.row(kind.type->id, *id));
+      if (known && !table::referred_key(reference, known->row).empty()) id.reset();
+    }
     return std::pair(id.value_or(""), false);
+  }
+
+  Status find_targets(const PlannedReference& reference, bool may_borrow, Named& named) {
+    for (const std::string& key : named.keys) {
+      BRAID_ASSIGN(auto target, find_target(reference, key, may_borrow));
+      if (!target.first.empty()) {
+        if (target.second) named.arrived.insert(target.first);
+        named.targets.insert(std::move(target.first));
+        continue;
+      }
+      if (named.dangling.empty()) named.dangling = key;
+      if (named.lost.empty() && (target.second || overwritten_.contains(reference.target)))
+        named.lost = key;
+    }
+    return Unit{};
+  }
+
+  /// A text that names no node is a list if all its parts name one. It also stays a list while the
+  /// row has the edge of a part. `earlier` is the stored row, or null.
+  Result<Named> resolve(const PlannedReference& reference, const RowFields& node,
+                        const std::string& id, const RowFields* earlier, bool may_borrow) {
+    Named whole{
+        node.keys(reference.column, load_.mode == table::WriteMode::merge ? earlier : nullptr),
+        node.is_list(reference.column)};
+    BRAID_TRY(find_targets(reference, may_borrow, whole));
+    if (!whole.targets.empty() || !table::may_be_unplanned_list(reference, node)) return whole;
+    for (const char delimiter : table::kKeyDelimiters) {
+      if (whole.keys.front().find(delimiter) == std::string::npos) continue;
+      const auto parts = schema::split_keys(whole.keys.front(), delimiter);
+      Named list{{parts.begin(), parts.end()}, true};
+      BRAID_TRY(find_targets(reference, may_borrow, list));
+      if (list.targets.empty()) continue;
+      if (earlier != nullptr && table::may_be_unplanned_list(reference, *earlier)) {
+        BRAID_ASSIGN(const LinkedEdges edges, reference.edges_of(image_, id));
+        if (std::ranges::any_of(list.targets, [&](const auto& one) { return edges.contains(one); }))
+          return list;
+      }
+      if (!list.dangling.empty()) continue;
+      // The last part has arrived, so the row has waited for all its edges.
+      if (!list.arrived.empty()) list.arrived = list.targets;
+      return list;
+    }
+    return whole;
   }
 
   table::SpillMap::Key sum_key(const PlannedReference& reference, std::string_view node) const {
     return {reference.table->id, node,
             UINT32_MAX - static_cast<std::uint32_t>(&reference - references_.data())};
-  }
-
-  table::SpillMap::Key keys_key(const PlannedReference& reference, std::string_view node) const {
-    table::SpillMap::Key key = sum_key(reference, node);
-    key.table = reference.owner->type->id;
-    return key;
   }
 
   Status scan(const schema::RecordType& type, const std::vector<std::string>& labels,
@@ -337,7 +355,7 @@ class ReferenceEdges {
       if (each.owner != &kind) continue;
       BRAID_ASSIGN(std::uint64_t sum, map_.get(sum_key(each, id)));
       for (const std::string& key : node.keys(each.column)) {
-        BRAID_ASSIGN(const auto target, find_target(each, key));
+        BRAID_ASSIGN(const auto target, find_target(each, key, /*may_borrow=*/false));
         sum -= base::xxh3_128(target.first).low;
       }
       const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
@@ -361,28 +379,37 @@ class ReferenceEdges {
       BRAID_ASSIGN(stored, image_.row(kind.type->id, id));
     }
     const RowFields node(row);
-    const RowFields earlier = stored ? RowFields(*kind.type, stored->row) : node;
+    const RowFields before = stored ? RowFields(*kind.type, stored->row) : node;
+    const RowFields* const earlier = stored ? &before : nullptr;
+    const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
     for (PlannedReference& each : references_) {
       if (each.owner != &kind) continue;
-      Ids wanted;
-      bool dangles = false;
-      const auto keys =
-          node.keys(each.column, load_.mode == table::WriteMode::merge ? &earlier : nullptr);
-      if (stored && image_.may_hide(each.target->type->id))
-        BRAID_TRY(check_visible(each, earlier, keys, row.ordinal));
-      for (const std::string& key : keys) {
-        BRAID_ASSIGN(auto target, find_target(each, key));
-        if (!target.first.empty()) {
-          wanted.insert(std::move(target.first));
-        } else if (!std::exchange(dangles, true) && each.dangling_rows++ == 0) {
-          BRAID_ASSIGN(const load::RowPlace place, rows_.place_of(row.ordinal));
-          each.first_dangling = {place, fmt::format("{}", fmt::join(each.column.key, ", ")),
-                                 tabular::excerpt_of(key)};
-          each.dangling_file = rows_.files()[file];
-        }
+      const bool merges = stored && load_.mode == table::WriteMode::merge;
+      if (merges && std::ranges::all_of(each.column.key, is_absent)) {
+        if (concerns_stored(each))
+          BRAID_TRY(follow_targets(each, id, before, /*is_deleted=*/false));
+        continue;
       }
-      BRAID_TRY(settle(each, id, std::move(wanted), stored ? &earlier : nullptr,
-                       node.is_list(each.column) || earlier.is_list(each.column)));
+      const auto keys = node.keys(each.column, merges ? earlier : nullptr);
+      const bool is_changed = !stored || keys != before.keys(each.column);
+      if (stored && image_.may_hide(each.target->type->id))
+        BRAID_TRY(each.check_visible(image_, before, keys, row.ordinal));
+      BRAID_ASSIGN(Named named, resolve(each, node, id, earlier, is_changed || each.is_new));
+      if (!named.dangling.empty() && each.dangling_rows++ == 0) {
+        BRAID_ASSIGN(const load::RowPlace place, rows_.place_of(row.ordinal));
+        each.first_dangling = {place, fmt::format("{}", fmt::join(each.column.key, ", ")),
+                               tabular::excerpt_of(named.dangling)};
+        each.dangling_file = rows_.files()[file];
+      }
+      std::vector<table::RowImage> outdated;
+      if (stored) {
+        BRAID_ASSIGN(LinkedEdges others, each.edges_of(image_, id));
+        const bool is_met = drop_linked(others, named);
+        BRAID_ASSIGN(outdated, take_outdated(each, id, before, is_changed, named, others));
+        if (!named.is_list && !is_met && outdated.empty() && (is_changed || !named.targets.empty()))
+          BRAID_TRY(each.give_way(image_, before, others, outdated));
+      }
+      BRAID_TRY(settle(each, id, named, std::move(outdated)));
     }
     return Unit{};
   }
@@ -400,103 +427,103 @@ class ReferenceEdges {
       if (!node.has_label(each.owner->label) || !concerns_stored(each)) continue;
       BRAID_ASSIGN(const std::uint64_t state, map_.get({{}, stored.id, each.owner->number}));
       if (state >= kLoaded) continue;
-      const bool is_deleted = overwritten_.contains(each.owner);
-      bool is_concerned = each.is_new || each.loses_edges || is_deleted;
-      Ids wanted;
-      for (const std::string& key : node.keys(each.column)) {
-        if (is_deleted) break;
-        BRAID_ASSIGN(auto target, find_target(each, key));
-        const bool is_lost =
-            target.first.empty() && (target.second || overwritten_.contains(each.target));
-        is_concerned = is_concerned || target.second || is_lost;
-        if (is_lost && each.dangling_rows++ == 0)
-          each.first_dangling = {{0, 0}, each.column.key.front(), tabular::excerpt_of(key)};
-        if (!target.first.empty()) wanted.insert(std::move(target.first));
-      }
-      if (is_concerned)
-        BRAID_TRY(settle(each, stored.id, std::move(wanted), &node, node.is_list(each.column)));
+      BRAID_TRY(follow_targets(each, stored.id, node, overwritten_.contains(each.owner)));
     }
     return Unit{};
   }
 
-  /// Removes from `wanted` the targets that have their edge. Returns the edges of earlier values;
-  /// other edges of the type stay, unless one must give way to the only target.
-  Result<std::vector<table::RowImage>> outdated_edges(const PlannedReference& reference,
-                                                      const std::string& node,
-                                                      const RowFields& earlier, bool is_list,
-                                                      Ids& wanted) {
-    BRAID_ASSIGN(auto edges, edges_of(reference, node));
-    std::erase_if(wanted, [&](const std::string& id) { return edges.erase(id) > 0; });
-    std::vector<table::RowImage> outdated;
-    if (!wanted.empty() && reference.table->is_schemaless && reference.owner != reference.target) {
+  /// For a stored row whose column the load does not state.
+  Status follow_targets(PlannedReference& reference, const std::string& id, const RowFields& node,
+                        bool is_deleted) {
+    const bool is_unlinked = reference.is_new || reference.loses_edges;
+    BRAID_ASSIGN(Named named, is_deleted ? Result<Named>(Named())
+                                         : resolve(reference, node, id, &node, is_unlinked));
+    if (!named.lost.empty() && reference.dangling_rows++ == 0)
+      reference.first_dangling = {
+          {0, 0}, reference.column.key.front(), tabular::excerpt_of(named.lost)};
+    if (!is_unlinked && !is_deleted && named.arrived.empty() && named.lost.empty() &&
+        !overwritten_.contains(reference.target))
+      return Unit{};
+    BRAID_ASSIGN(LinkedEdges others, reference.edges_of(image_, id));
+    const std::size_t stored = others.size();
+    drop_linked(others, named);
+    const std::size_t linked = stored - others.size();
+    BRAID_ASSIGN(auto outdated,
+                 take_outdated(reference, id, node, /*is_changed=*/false, named, others));
+    for (auto& entry : others) {
+      if (is_deleted) outdated.push_back(std::move(entry.second));
+    }
+    if (!is_unlinked)
+      std::erase_if(named.targets, [&](const auto& each) { return !named.arrived.contains(each); });
+    if (linked + others.size() >= named.keys.size()) named.targets.clear();
+    return settle(reference, id, named, std::move(outdated));
+  }
+
+  /// Removes the targets that have their edge, and those edges. Returns whether there was one.
+  static bool drop_linked(LinkedEdges& edges, Named& named) {
+    return std::erase_if(named.targets, [&](const auto& id) { return edges.erase(id) > 0; }) > 0;
+  }
+
+  /// Takes from `others` the edges of the row's earlier keys, and those to nodes that an overwrite
+  /// deletes. If the earlier column was a list, it makes `named` one, so that no edge moves.
+  Result<std::vector<table::RowImage>> take_outdated(const PlannedReference& reference,
+                                                     const std::string& node,
+                                                     const RowFields& earlier, bool is_changed,
+                                                     Named& named, LinkedEdges& others) {
+    if (!named.targets.empty() && reference.table->is_schemaless &&
+        reference.owner != reference.target) {
       PlannedReference opposite = reference;  // as the plan may have been before an edit
       opposite.is_reversed = !reference.is_reversed;
-      BRAID_ASSIGN(auto turned, edges_of(opposite, node));
+      BRAID_ASSIGN(LinkedEdges turned, opposite.edges_of(image_, node));
       const auto is_declared = [&](const PlannedReference& other) {
         return other.name == reference.name && other.owner == reference.target;
       };
-      if (std::ranges::none_of(references_, is_declared)) edges.merge(turned);
+      if (std::ranges::none_of(references_, is_declared)) others.merge(turned);
     }
-    if (edges.empty()) return outdated;
-    for (const std::string& key : earlier.keys(reference.column)) {
-      BRAID_ASSIGN(const auto ids, ids_of(reference, key));
-      for (const std::string& id : ids) {
-        while (auto entry = edges.extract(id)) outdated.push_back(std::move(entry.mapped()));
-      }
+    std::vector<table::RowImage> outdated;
+    if (others.empty()) return outdated;
+    Ids gone;
+    for (const std::string& key : table::possible_keys(reference, earlier)) {
+      BRAID_ASSIGN(const auto ids, reference.ids_before(key));
+      gone.insert(ids.begin(), ids.end());
     }
-    for (auto& [id, edge] : edges) {
-      if (is_list || wanted.empty() || !outdated.empty()) break;
-      BRAID_ASSIGN(const bool is_target, is_stored_as(image_, *reference.target, id));
-      if (is_target) outdated.push_back(std::move(edge));
+    for (const auto& entry : others) {
+      BRAID_ASSIGN(const bool is_gone, goes_without_key(reference, entry.first, is_changed));
+      if (is_gone) gone.insert(entry.first);
     }
+    for (const std::string& id : gone) {
+      while (auto entry = others.extract(id)) outdated.push_back(std::move(entry.mapped()));
+    }
+    named.is_list = named.is_list || earlier.is_list(reference.column) ||
+                    (outdated.size() > 1 && table::may_be_unplanned_list(reference, earlier));
     return outdated;
   }
 
-  /// The edge that the target of a refresh already has for this key, unless the image has it too.
-  /// One to another node counts only if it has taken the place of the `outdated` one.
-  Result<std::optional<std::string>> edge_of_target(
-      const PlannedReference& reference, const std::string& node, const std::string& other,
-      bool is_list, const std::vector<table::RowImage>& outdated) const {
-    std::optional<std::string> found;
-    if (load_.refresh == nullptr || reference.table->is_keyed()) return found;
-    const table::Image& target = load_.refresh->target();
-    const schema::RecordType* const type = table::type_of(target.schema(), reference.table->id);
-    if (type == nullptr) return found;
-    bool may_differ = !is_list;
-    if (may_differ && !outdated.empty()) {
-      BRAID_ASSIGN(const auto kept, target.find(type->id, outdated.back().id));
-      may_differ = !kept;
+  /// Whether an edge to this node goes although no earlier key of its row names the node.
+  Result<bool> goes_without_key(const PlannedReference& reference, const std::string& id,
+                                bool is_changed) {
+    const NodeKind& kind = *reference.target;
+    if (overwritten_.contains(&kind)) {
+      BRAID_ASSIGN(const std::uint64_t state, map_.get({{}, id, kind.number}));
+      return state >= kLoaded ? Result<bool>(false) : is_stored_as(image_, kind, id);
     }
-    const auto consider = [&](const table::AdjacentEdge& edge) -> Status {
-      BRAID_ASSIGN(const auto known, image_.find(type->id, edge.id));
-      if (known) return Unit{};
-      BRAID_ASSIGN(table::StoredRow stored, target.read(type->id, edge.pointer));
-      const bool is_same = (reference.is_reversed ? stored.row.src : stored.row.dst) == other;
-      if ((!type->is_schemaless || RowFields(*type, stored.row).has_label(reference.name)) &&
-          (is_same || (may_differ && !found)))
-        found = std::move(stored.row.id);
-      return Unit{};
-    };
-    BRAID_TRY(target.edges(type->id, node,
-                           reference.is_reversed ? state::Direction::kIn : state::Direction::kOut,
-                           consider));
-    return found;
+    if (load_.refresh == nullptr || !is_changed) return false;
+    // The source branch has a node of the target without its labels and values.
+    BRAID_ASSIGN(const auto node, image_.row(kind.type->id, id));
+    if (!node) return false;
+    return kind.type->is_schemaless ? RowFields(*kind.type, node->row).label().empty()
+                                    : table::referred_key(reference, node->row).empty();
   }
 
-  /// `earlier` is null for a new node.
-  Status settle(const PlannedReference& reference, const std::string& node, Ids wanted,
-                const RowFields* earlier, bool is_list) {
-    std::vector<table::RowImage> outdated;
-    if (earlier != nullptr) {
-      BRAID_ASSIGN(outdated, outdated_edges(reference, node, *earlier, is_list, wanted));
-    }
+  /// Gives the row an edge to each of the targets, and deletes the outdated ones. The only edge of
+  /// a foreign key moves, and so keeps its id and its properties.
+  Status settle(const PlannedReference& reference, const std::string& node, const Named& named,
+                std::vector<table::RowImage> outdated) {
+    const bool is_list = named.is_list;
     const schema::EdgeType& type = *reference.table;
-    for (const std::string& target : wanted) {
-      if (reference.has_loaded_edges) {
-        BRAID_ASSIGN(const bool is_loaded,
-                     map_.contains({type.id, table::edge_seed(reference, node, target)}));
-        if (is_loaded) continue;
-      }
+    for (const std::string& target : named.targets) {
+      BRAID_ASSIGN(const bool is_loaded, is_stated(reference, node, target, is_list));
+      if (is_loaded) continue;
       load::LoadRow edge;
       edge.is_edge = true;
       edge.edge_type = &type;
@@ -506,16 +533,13 @@ class ReferenceEdges {
         for (Value& value : outdated.back().values)
           edge.assigned.emplace_back(edge.assigned.size(), std::move(value));
       }
-      BRAID_ASSIGN(edge.id, edge_of_target(reference, node, target, is_list, outdated));
+      BRAID_ASSIGN(edge.id, ids_.find_in_target(reference, node, target));
       if (!edge.id && !is_list && !outdated.empty() && !type.is_keyed() && load_.can_move_edges) {
         edge.id = std::move(outdated.back().id);
         outdated.pop_back();
       }
-      if (!edge.id && !reference.is_first_load) {
-        std::uint64_t number = 0;
-        BRAID_ASSIGN(edge.id,
-                     table::unused_id(table::edge_seed(reference, node, is_list ? target : ""),
-                                      number, id_test(image_, type.id)));
+      if (!edge.id) {
+        BRAID_ASSIGN(edge.id, ids_.new_id(reference, node, target));
       }
       if (type.is_schemaless && edge.assigned.empty()) {
         edge.assigned.emplace_back(schema::kTypeProperty, reference.name);
@@ -538,28 +562,6 @@ class ReferenceEdges {
         .with("remedy", "raise <memory>, or change fewer foreign keys in one load"_refs);
   }
 
-  /// Under row rules, the edge to a hidden node could not follow its key.
-  Status check_visible(const PlannedReference& reference, const RowFields& earlier,
-                       const std::vector<std::string>& keys, std::size_t ordinal) {
-    for (const std::string& key : earlier.keys(reference.column)) {
-      if (std::ranges::count(keys, key) > 0) continue;
-      // A missing node gives the same answer, which so reveals nothing.
-      bool is_visible = false;
-      BRAID_ASSIGN(const auto ids, ids_of(reference, key));
-      for (const std::string& id : ids) {
-        BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, *reference.target, id));
-        is_visible = is_visible || is_stored;
-      }
-      if (is_visible) continue;
-      return Error(ErrorCode::denied,
-                   fmt::format("{}.{} cannot change, because it refers to no node that you may see",
-                               reference.owner->label, reference.column.key.front()))
-          .with("row", ordinal)
-          .with("remedy", "load this row as an actor without row rules");
-    }
-    return Unit{};
-  }
-
   Status flush() {
     rows_.resume_file(file_);
     return rows_.add(std::exchange(added_, {}).take(), env::Crew());
@@ -571,6 +573,7 @@ class ReferenceEdges {
   table::DerivedEdges& derived_;
   const schema::Bindings kinds_;
   table::NodeFinder stored_{image_, load_.finder_limits()};
+  ReferenceEdgeIds ids_{load_, image_};
   table::SpillMap map_;
   std::vector<PlannedReference> references_;
   /// The kinds that gain nodes, and those that keep only the loaded ones.

@@ -73,7 +73,7 @@ struct PlannedRows {
   RefreshLoad* refresh = nullptr;
   /// WriterOptions::folder.
   std::string folder = {};
-  /// It is absent in a transaction, whose edges then get ids that MERGE would not derive.
+  /// It is set before any row is read.
   std::optional<table::IdBasis> id_basis = {};
   /// Reads the sources of the branch. It is null in a transaction.
   std::function<Result<Suppliers>()> sources = nullptr;

@@ -2,7 +2,7 @@
 #include "txn/merge/bound_draft.h"
 
 #include <algorithm>
-#include <map>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -21,7 +21,7 @@ using table::PlanBinder;
 class BoundDraft final : public table::FinalRows {
  public:
   BoundDraft(Draft& draft, const schema::Bindings& plan)
-      : draft_(draft), plan_(plan), binder_(plan, *this, draft.finders()) {
+      : draft_(draft), binder_(plan, *this, draft.finders()) {
     for (const schema::NodeType& type : draft.schema().node_types()) {
       for (const auto& [id, row] : draft.rows(type.id)) {
         if (!row.after || !(row.is_suspect || row.is_changed())) continue;
@@ -38,84 +38,12 @@ class BoundDraft final : public table::FinalRows {
     return exists ? draft_.peek(table, id) : MaybeRow();
   }
 
-  Result<std::vector<table::RowImage>> edges(TableId table, const std::string& node,
-                                             state::Direction direction) override {
-    const Draft::Rows& drafted = draft_.rows(table);
-    const auto [by_node, is_new] = drafted_.try_emplace({table, direction});
-    for (auto at = drafted.begin(); is_new && at != drafted.end(); ++at) {
-      if (const MaybeRow& edge = at->second.after)
-        by_node->second.emplace(node_at(*edge, direction), &*edge);
-    }
-    std::vector<table::RowImage> found;
-    for (auto [at, end] = by_node->second.equal_range(node); at != end; ++at)
-      found.push_back(*at->second);
-    BRAID_ASSIGN(const std::vector<std::string> ids, draft_.stored_edges(table, node, direction));
-    for (const std::string& id : ids) {
-      if (drafted.contains(id)) continue;
-      BRAID_ASSIGN(MaybeRow edge, draft_.peek(table, id));
-      if (edge) found.push_back(*std::move(edge));
-    }
-    return found;
-  }
-
-  /// Calls `visit(link, is_added)` for the edges of foreign keys that the draft adds or removes.
-  template <class Visit>
-  Status for_each_written(const Visit& visit) {
-    for (const schema::EdgeType& type : draft_.schema().edge_types()) {
-      for (const auto& [id, row] : draft_.rows(type.id)) {
-        std::vector<PlanBinder::Link> removed;
-        std::vector<PlanBinder::Link> added;
-        if (row.before) removed = PlanBinder::links_of(plan_, type, row.before->row);
-        if (row.after) added = PlanBinder::links_of(plan_, type, *row.after);
-        if (removed == added) continue;
-        for (const PlanBinder::Link& link : removed) BRAID_TRY(visit(link, false));
-        for (const PlanBinder::Link& link : added) BRAID_TRY(visit(link, true));
-      }
-    }
-    return Unit{};
-  }
-
-  /// An edge of theirs may not hold for a node that the result has otherwise.
-  Status compare_with_theirs(const MergedTable& nodes, const std::string& id) {
-    if (!compared_.emplace(nodes.type()->id, id).second) return Unit{};
-    BRAID_ASSIGN(const MaybeRow result, draft_.peek(nodes.type()->id, id));
-    BRAID_ASSIGN(const Sides<MaybeRow> rows, nodes.rows(id));
-    if (result)
-      binder_.add_node(*nodes.type().record, rows[kTheirs] ? &*rows[kTheirs] : nullptr, *result);
-    return draft_.store().step_row();
-  }
-
-  /// An edge that comes back may repeat one that the foreign key has given since, under another id.
-  Status check_added(const PlanBinder::Link& link) {
-    const schema::RecordType& type = *link.reference->owner->type;
-    const auto drafted = draft_.rows(type.id).find(link.owner);
-    const bool is_new = drafted != draft_.rows(type.id).end() &&
-                        (!drafted->second.before || drafted->second.is_suspect);
-    if (is_new || binder_.check_written(link, /*is_added=*/true)) return Unit{};
-    BRAID_ASSIGN(const MaybeRow owner, draft_.peek(type.id, link.owner));
-    if (owner) binder_.add_node(type, nullptr, *owner);
-    return Unit{};
-  }
-
-  /// Returns whether it has changed the draft.
-  Result<bool> derive_edges() {
-    BRAID_ASSIGN(std::vector<PlanBinder::EdgeChange> changes, binder_.edge_changes());
-    for (PlanBinder::EdgeChange& change : changes) {
-      BRAID_ASSIGN(Draft::Row* const row, draft_.row(change.reference->table->id, change.id));
-      row->after = std::move(change.edge);
-    }
-    return !changes.empty();
-  }
-
   Status enter_suspects() {
     std::set<RowId> suspects;
     BRAID_ASSIGN(const auto repeated, binder_.repeated_keys());
     for (const PlanBinder::RepeatedKey& each : repeated) {
       for (const std::string& id : each.ids) suspects.emplace(each.kind->type->id, id);
     }
-    BRAID_ASSIGN(const auto changes, binder_.edge_changes());
-    for (const PlanBinder::EdgeChange& change : changes)
-      suspects.emplace(change.reference->owner->type->id, change.owner);
     for (const auto& [table, id] : suspects) {
       BRAID_ASSIGN(Draft::Row* const row, draft_.row(table, id));
       row->is_suspect = true;
@@ -125,13 +53,7 @@ class BoundDraft final : public table::FinalRows {
 
  private:
   Draft& draft_;
-  const schema::Bindings& plan_;
   PlanBinder binder_;
-  /// The edges of the draft, by the node at one end.
-  std::map<std::pair<TableId, state::Direction>,
-           std::multimap<std::string_view, const table::RowImage*>>
-      drafted_;
-  std::set<RowId> compared_;
 };
 
 Violation key_violation(const schema::Schema& schema, PlanBinder::RepeatedKey repeated) {
@@ -168,10 +90,10 @@ bool lacks_bindings(const schema::Schema& side, const Draft& draft) {
   const schema::Bindings& own = side.bindings();
   const auto lacks_key = [&](const auto& entry) {
     const schema::NodeKind* const kind = own.find(entry.first);
-    return !entry.second.key.empty() && (kind == nullptr || kind->key != entry.second.key);
+    return entry.second.is_unique &&
+           (kind == nullptr || !kind->is_unique || kind->key != entry.second.key);
   };
-  return std::ranges::any_of(plan->kinds(), lacks_key) ||
-         !std::ranges::all_of(plan->references(), [&](const auto& each) { return own.has(each); });
+  return std::ranges::any_of(plan->kinds(), lacks_key);
 }
 
 Status enter_unbound_rows(Draft& draft, const MergedTable& nodes, Side side, bool is_unbound,
@@ -195,53 +117,6 @@ Status enter_unbound_rows(Draft& draft, const MergedTable& nodes, Side side, boo
     return Unit{};
   }));
   return batch ? batch->enter_suspects() : Unit{};
-}
-
-Result<std::optional<Deadlock>> resolve_references(Draft& draft, const MergedTables& tables,
-                                                   Conflicts& conflicts) {
-  constexpr int kRoundsMax = 4;
-  const schema::Bindings* const plan = draft.plan();
-  if (plan == nullptr || plan->references().empty()) return std::optional<Deadlock>();
-  for (int round = 0; round < kRoundsMax; ++round) {
-    BoundDraft rows(draft, *plan);
-    BRAID_TRY(rows.for_each_written([&](const PlanBinder::Link& link, bool) -> Status {
-      BRAID_TRY(rows.compare_with_theirs(tables.at(link.reference->owner->type->id), link.owner));
-      return rows.compare_with_theirs(tables.at(link.reference->target->type->id), link.target);
-    }));
-    BRAID_TRY(rows.for_each_written([&](const PlanBinder::Link& link, bool is_added) {
-      return is_added ? rows.check_added(link) : Unit{};
-    }));
-    BRAID_ASSIGN(const bool has_changed, rows.derive_edges());
-    if (!has_changed) return std::optional<Deadlock>();
-    BRAID_ASSIGN(auto deadlock, resolve_violations(draft, tables, conflicts));
-    if (deadlock || !conflicts.are_all_resolved()) return deadlock;
-  }
-  return Error(ErrorCode::constraint_violation,
-               "the edges that the merged foreign keys give break a constraint")
-      .with("constraint", "foreign_key")
-      .with("remedy", "correct the foreign keys on one side, and merge again");
-}
-
-Status follow_references(Draft& draft) {
-  const schema::Bindings* const plan = draft.plan();
-  if (plan == nullptr) return Unit{};
-  BoundDraft rows(draft, *plan);
-  BRAID_TRY(rows.for_each_written([&](const PlanBinder::Link& link, bool is_added) {
-    return rows.binder().check_written(link, is_added);
-  }));
-  BRAID_TRY(rows.derive_edges());
-  return Unit{};
-}
-
-Status check_references(Draft& draft) {
-  const schema::Bindings* const plan = draft.plan();
-  if (plan == nullptr) return Unit{};
-  BoundDraft rows(draft, *plan);
-  BRAID_TRY(rows.for_each_written([&](const PlanBinder::Link& link, bool is_added) {
-    return rows.binder().check_written(link, is_added);
-  }));
-  BRAID_ASSIGN(const auto missing, rows.binder().edge_changes());
-  return missing.empty() ? Status(Unit{}) : table::edge_of_foreign_key(*missing.front().reference);
 }
 
 }  // namespace braid::merge

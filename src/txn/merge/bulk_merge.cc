@@ -319,10 +319,6 @@ std::vector<TableId> BulkMerge::tables_read() const {
     for (const schema::EdgeType* const counted : table::tables_with_same_source(schema, edges))
       read.insert(counted->id);
   }
-  for (const schema::Reference& each : schema.bindings().references()) {
-    if (is_written(each.owner->type->id) || is_written(each.target->type->id))
-      read.insert({each.owner->type->id, each.target->type->id});
-  }
   return {read.begin(), read.end()};
 }
 

@@ -86,7 +86,7 @@ class BulkMerge {
   bool reads_all_rows(const schema::RecordType& ours) const;
   Result<bool> has_merged_row(const MergedTable& table, const MergedRows& merged,
                               const SideWrites& concurrent);
-  /// Enters the nodes that may break a key or a foreign key of the plan.
+  /// Enters the nodes that may break a key of the plan.
   Status check_bindings();
   /// Whether rows that ours wrote later would.
   Result<bool> breaks_bindings(const MergedRows& merged, const SideWrites& concurrent);

@@ -167,6 +167,7 @@ void Conflicts::count_unlisted() {
 
 std::optional<ConflictResolution> Conflicts::report(MergeConflict conflict,
                                                     std::optional<TableId> table) {
+  if (table && left_out_.contains({*table, conflict.row, conflict.property})) return std::nullopt;
   conflict = resolved(std::move(conflict));
   std::optional<ConflictResolution> resolution = conflict.resolution;
   add(std::move(conflict), table);

@@ -12,6 +12,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -50,6 +51,14 @@ class Conflicts {
   /// Both; returns the resolution.
   std::optional<ConflictResolution> report(MergeConflict conflict,
                                            std::optional<TableId> table = {});
+  /// Makes report() ignore a cell, or with an empty `property` the existence of a row, because the
+  /// caller decides it afterwards.
+  void leave_out(TableId table, std::string row, std::string property) {
+    left_out_.emplace(table, std::move(row), std::move(property));
+  }
+  /// Records a conflict of two different nodes with one id. The edges of the loser must go with it.
+  void add_clash(TableId table, std::string row) { clashes_.emplace(table, std::move(row)); }
+  const std::set<std::pair<TableId, std::string>>& clashes() const { return clashes_; }
   /// The table of each conflict that is to be described, by its index.
   const std::map<std::size_t, TableId>& tables() const { return tables_; }
   MergeConflict& at(std::size_t index) { return all_[index]; }
@@ -88,6 +97,8 @@ class Conflicts {
   std::vector<MergeConflict> all_;
   std::map<std::string, std::size_t> index_by_id_;
   std::map<std::size_t, TableId> tables_;
+  std::set<std::tuple<TableId, std::string, std::string>> left_out_;
+  std::set<std::pair<TableId, std::string>> clashes_;
   std::map<std::tuple<bool, std::string, std::string, std::string>, CombinedProperty> combined_;
   std::uint64_t working_bytes_ = UINT64_MAX;
   std::uint64_t listed_bytes_ = 0;

@@ -47,7 +47,7 @@ class Draft {
     bool is_rechecked = false;
     /// Write it although it may be unchanged: that adds it to a new unique index.
     bool is_reindexed = false;
-    /// Hold it to the keys and foreign keys of the plan, as if it were new (bound_draft.h).
+    /// Hold it to the keys of the plan, as if it were new (bound_draft.h).
     bool is_suspect = false;
 
     bool is_changed() const { return before ? !after || before->row != *after : after.has_value(); }

@@ -46,8 +46,8 @@ Status require_visible_edges(const CorrectedSides& sides, const NodeEdges& edges
   return Unit{};
 }
 
-/// For a node that both sides put under a row rule. The readers of the winner's version would
-/// otherwise see the edges that the loser gave to its own.
+/// For a node that conflicts as a whole. The winner's version, and its readers, would otherwise get
+/// the edges that the loser gave to its own.
 Status drop_edges_of_loser(const CorrectedSides& sides, const MergedTable& table,
                            const std::string& id, Draft& draft) {
   BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(id));
@@ -268,6 +268,12 @@ Status resolve_hidden_changes(const CorrectedSides& sides, Draft& draft, Conflic
     if (facts.is_ruled_by_both)
       BRAID_TRY(drop_edges_of_loser(sides, sides.tables.at(row.first), row.second, draft));
   }
+  return Unit{};
+}
+
+Status resolve_clashes(const CorrectedSides& sides, Draft& draft, const Conflicts& conflicts) {
+  for (const auto& [table, id] : conflicts.clashes())
+    BRAID_TRY(drop_edges_of_loser(sides, sides.tables.at(table), id, draft));
   return Unit{};
 }
 

@@ -23,5 +23,7 @@ inline constexpr std::string_view kChosenByMerge = "m";
 
 /// Reports them as `delete_vs_update`, and resolves them in a draft that has the merged rows.
 Status resolve_hidden_changes(const CorrectedSides& sides, Draft& draft, Conflicts& conflicts);
+/// Deletes the new edges of the loser of each of the Conflicts::clashes().
+Status resolve_clashes(const CorrectedSides& sides, Draft& draft, const Conflicts& conflicts);
 
 }  // namespace braid::merge

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/value/derived_id.h"
+#include "storage/table/foreign_keys.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/identity_joins.h"
 
@@ -19,6 +21,11 @@ bool has_united_edges(const SideFootprints& footprints) {
   return std::ranges::any_of(footprints.writes(), [](const RecordedWrite& write) {
     return std::ranges::any_of(write.footprint.rows, has_united_ends, &table::UsedRows::use);
   });
+}
+
+/// Before format 16, the edge of a foreign key had such an id on every branch.
+bool is_hashed_edge_id(const std::string& id) {
+  return id.size() == 32 && id.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
 
 }  // namespace
@@ -42,6 +49,31 @@ Status IdentityJoins::join_moved_edges(const MergedTable& table, Renames& rename
       is_certain = is_certain || !entry.is_for_any_row;
     }
     return is_moved ? join_moved_edge(table, id, is_certain, renames) : Unit{};
+  });
+}
+
+Status IdentityJoins::join_hashed_edges(const MergedTable& table, Renames& renames) {
+  const TableId stored = table.slot().types[yielding_]->id;
+  const auto& references = image(yielding_).schema().bindings().references();
+  const auto is_in_table = [&](const schema::Reference& each) { return each.table->id == stored; };
+  if (std::ranges::none_of(references, is_in_table)) return Unit{};
+  return visit_changed(yielding_, table, [&](const std::string& id) -> Status {
+    // A large merge reads no other edges for this.
+    const bool is_hashed = is_hashed_edge_id(id);
+    if (!is_hashed && (sides_.history.is_large || !columnar::DerivedId::parse(id))) return Unit{};
+    BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(id));
+    BRAID_ASSIGN(const MaybeRow own, row(yielding_, table, id));
+    const auto has_edge = [&](const schema::Reference& each) {
+      return is_in_table(each) && table::is_edge_of(each, *own);
+    };
+    if (!own || rows[kBase] || rows[opposite(yielding_)] || renames.contains({stored, id}) ||
+        std::ranges::none_of(references, has_edge))
+      return Unit{};
+    BRAID_ASSIGN(const Rows parallel, parallel_edges(yielding_, table, *own));
+    if (parallel.size() != 1) return Unit{};
+    const std::string& other = parallel.front().id;
+    if (is_hashed ? !columnar::DerivedId::parse(other) : !is_hashed_edge_id(other)) return Unit{};
+    return join_moved_edge(table, id, /*is_certain=*/true, renames);
   });
 }
 

@@ -56,8 +56,9 @@ Status IdentityJoins::run() {
         if (table.type().is_edge != is_edge || !is_on_both_sides(table) || table.type()->is_keyed())
           continue;
         BRAID_TRY(join_table(side, table, renames));
-        if (is_edge && side == yielding_ && sides_.history.is_merge())
-          BRAID_TRY(join_moved_edges(table, renames));
+        if (!is_edge || side != yielding_ || !sides_.history.is_merge()) continue;
+        BRAID_TRY(join_moved_edges(table, renames));
+        BRAID_TRY(join_hashed_edges(table, renames));
       }
       BRAID_TRY(follow_references(side));
       BRAID_TRY(rename(side, renames, false));

@@ -4,7 +4,8 @@
 // A new row joins the other side's row with the same declared key. A node that the other side has
 // absorbed joins its successor. The edges and the new references of both follow. If the side has
 // that row too, its two rows are first merged into one. A new edge that mergeRels has moved joins
-// the other side's edge with the same type and ends.
+// the other side's edge with the same type and ends. So does an edge of a foreign key whose id is
+// not one that MERGE derives.
 // Layer: merge. Threads: one.
 #pragma once
 
@@ -94,6 +95,9 @@ class IdentityJoins {
   /// Unless it `is_certain` that this edge has moved, a parallel one is a conflict.
   Status join_moved_edge(const MergedTable& table, const std::string& id, bool is_certain,
                          Renames& renames);
+
+  /// Joins the new edges of a foreign key that have the same ends, if one has a hashed id.
+  Status join_hashed_edges(const MergedTable& table, Renames& renames);
 
   /// Returns whether `own` gives up an identifier. `other` is in the columns of the other side.
   Result<bool> note_identifiers(Side side, const MergedTable& table, const table::RowImage& own,

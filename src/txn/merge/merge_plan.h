@@ -46,7 +46,7 @@ struct Decisions {
   /// MergeOptions::keep_both and MergeOptions::is_repeatable.
   bool keeps_both = false;
   bool is_repeatable = false;
-  /// The change is that of a refresh, whose edges follow from foreign keys.
+  /// The change is that of a refresh (refreshed_references.h).
   bool is_refresh = false;
 };
 

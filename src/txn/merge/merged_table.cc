@@ -14,6 +14,7 @@
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/large_values.h"
 #include "storage/table/named_constraints.h"
+#include "storage/table/row_fields.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/history.h"
 #include "txn/merge/vector_cells.h"
@@ -260,6 +261,17 @@ std::string TableCells::type_name(const Sides<std::optional<table::RowImage>>& r
 bool MergedTable::has_planned_key(Side side, const std::string& label) const {
   const schema::NamedList& named = inputs_.of(side).schema().document().named;
   return schema::find_clause(schema::find_plan(named, false, label), "key") != nullptr;
+}
+
+bool MergedTable::differ_in_key(const table::RowImage& ours, const table::RowImage& theirs) const {
+  const table::RowFields one(*type_.record, ours);
+  const table::RowFields other(*type_.record, theirs);
+  return std::ranges::any_of(one.kinds(inputs_.ours->schema().bindings()), [&](const auto* kind) {
+    const schema::NodeKind* const same = inputs_.theirs->schema().bindings().find(kind->label);
+    if (same == nullptr || same->key != kind->key || !other.has_label(kind->label)) return false;
+    return !one.key(*kind).empty() && !other.key(*kind).empty() &&
+           one.key(*kind) != other.key(*kind);
+  });
 }
 
 std::string MergedTable::pair_note() const {

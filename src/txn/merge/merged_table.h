@@ -36,6 +36,11 @@ class TableCells {
   virtual std::set<std::string> names_of(const std::string& property) const { return {property}; }
   /// Whether the plan of a side gives the nodes of this label the ids of their keys.
   virtual bool has_planned_key(Side /*side*/, const std::string& /*label*/) const { return false; }
+  /// Whether both plans give two nodes the same key columns, in which they have different values.
+  virtual bool differ_in_key(const table::RowImage& /*ours*/,
+                             const table::RowImage& /*theirs*/) const {
+    return false;
+  }
 
   /// For a conflict: the type's name, or the labels or edge type of the first side with the row.
   std::string type_name(const Sides<std::optional<table::RowImage>>& rows) const;
@@ -95,6 +100,7 @@ class MergedTable final : public TableCells {
   const RowFacts* facts(const std::string& id) const;
   std::set<std::string> names_of(const std::string& property) const override;
   bool has_planned_key(Side side, const std::string& label) const override;
+  bool differ_in_key(const table::RowImage& ours, const table::RowImage& theirs) const override;
   std::string pair_note() const override;
 
  private:

@@ -10,8 +10,9 @@ namespace {
 
 class EdgeRestorer {
  public:
-  EdgeRestorer(const CorrectedSides& sides, bool is_refresh, Draft& draft, std::set<RowId>& done)
-      : sides_(sides), is_refresh_(is_refresh), draft_(draft), done_(done) {}
+  EdgeRestorer(const CorrectedSides& sides, RefreshedReferences* references, Draft& draft,
+               std::set<RowId>& done)
+      : sides_(sides), references_(references), draft_(draft), done_(done) {}
 
   Result<bool> run() && {
     for (const auto& entry : sides_.tables) {
@@ -55,7 +56,16 @@ class EdgeRestorer {
       BRAID_ASSIGN(const bool exists, draft_.exists(end.first, end.second));
       if (!exists) return Unit{};
     }
-    if (is_refresh_ && keeper == kOurs && !done_.contains(ends[0])) {
+    const schema::Reference* reference = nullptr;
+    if (references_ != nullptr) {
+      BRAID_ASSIGN(reference, references_->reference_of(edge.first, *own, draft_));
+    }
+    if (reference != nullptr) {
+      BRAID_ASSIGN(const bool may_restore,
+                   references_->may_restore(*reference, *own, keeper, draft_));
+      if (!may_restore) return Unit{};
+    } else if (references_ != nullptr && keeper == kOurs && !done_.contains(ends[0])) {
+      // The edge may come from a column of its source that the plan does not know.
       BRAID_ASSIGN(const Sides<MaybeRow> source,
                    sides_.tables.at(ends[0].first).rows(ends[0].second));
       if (source[kTheirs] != source[kBase]) return Unit{};
@@ -67,7 +77,7 @@ class EdgeRestorer {
   }
 
   const CorrectedSides& sides_;
-  bool is_refresh_;
+  RefreshedReferences* references_;
   Draft& draft_;
   std::set<RowId>& done_;
   /// Each node with the side that has it.
@@ -77,9 +87,9 @@ class EdgeRestorer {
 
 }  // namespace
 
-Result<bool> restore_edges(const CorrectedSides& sides, bool is_refresh, Draft& draft,
-                           std::set<RowId>& done) {
-  return EdgeRestorer(sides, is_refresh, draft, done).run();
+Result<bool> restore_edges(const CorrectedSides& sides, RefreshedReferences* references,
+                           Draft& draft, std::set<RowId>& done) {
+  return EdgeRestorer(sides, references, draft, done).run();
 }
 
 }  // namespace braid::merge

@@ -5,15 +5,15 @@
 
 #include <set>
 
+#include "txn/merge/refreshed_references.h"
 #include "txn/merge/row_facts.h"
 
 namespace braid::merge {
 
 /// Gives each such node of the draft the edges that the other side has, unless their other endpoint
 /// stays deleted. It skips the nodes in `done`, and adds the others. Returns whether it has added
-/// an edge. `is_refresh`: an edge follows from a foreign key of its source, which theirs may
-/// change.
-Result<bool> restore_edges(const CorrectedSides& sides, bool is_refresh, Draft& draft,
-                           std::set<RowId>& done);
+/// an edge. `references` is null unless the merge is a refresh.
+Result<bool> restore_edges(const CorrectedSides& sides, RefreshedReferences* references,
+                           Draft& draft, std::set<RowId>& done);
 
 }  // namespace braid::merge

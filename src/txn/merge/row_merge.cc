@@ -75,6 +75,10 @@ class RowMerger {
       return std::move(
           rows_[winner_of(report(MergeConflict::Kind::kDeleteVsUpdate, nullptr, message))]);
     }
+    if (const char* const message = why_different_nodes()) {
+      conflicts_.add_clash(table_.type()->id, id_);
+      return std::move(rows_[winner_of(report(divergence(), nullptr, message))]);
+    }
     const bool is_ruled = facts_ != nullptr && facts_->is_ruled_by_both;
     if ((is_ruled || conflicts_.strategy() == MergeStrategy::kWholeRows) && !are_equal) {
       const char* const message =
@@ -225,9 +229,21 @@ class RowMerger {
     });
   }
 
+  /// The message for two new nodes that only happen to have the same id. Null for other rows.
+  const char* why_different_nodes() const {
+    if (rows_[kBase] || table_.type().is_edge) return nullptr;
+    if (table_.differ_in_key(*rows_[kOurs], *rows_[kTheirs])) {
+      return "the sides created nodes with different keys under this id, and only one can stay "
+             "with its edges; to keep both, delete the node whose key was changed and create it "
+             "again";
+    }
+    if (!table_.type()->is_schemaless || !have_different_labels()) return nullptr;
+    return "the sides loaded nodes of different labels with this id; to keep both, load the files "
+           "of one side into the other";
+  }
+
   /// Rows of two tables that only happen to have the same key.
-  bool are_different_nodes() const {
-    if (rows_[kBase] || table_.type().is_edge) return false;
+  bool have_different_labels() const {
     const std::vector<std::string> ours = table::labels_or_type(*rows_[kOurs]);
     const std::vector<std::string> theirs = table::labels_or_type(*rows_[kTheirs]);
     return !ours.empty() && !theirs.empty() && !table::has_label_or_type(*rows_[kTheirs], ours) &&
@@ -236,12 +252,6 @@ class RowMerger {
   }
 
   Result<MaybeRow> merge_schemaless() {
-    if (are_different_nodes()) {
-      return std::move(
-          rows_[winner_of(report(MergeConflict::Kind::kDivergentInsert, nullptr,
-                                 "the sides loaded nodes of different labels with this id; to keep "
-                                 "both, load the files of one side into the other"))]);
-    }
     for (const Side side : {kOurs, kTheirs})
       std::ranges::move(table::labels_or_type(*rows_[side]), std::back_inserter(labels_));
     // A side that lacks the label of an index has not kept the vector current.

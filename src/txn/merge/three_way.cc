@@ -16,6 +16,7 @@
 #include "txn/merge/hidden_changes.h"
 #include "txn/merge/identity_joins.h"
 #include "txn/merge/merge_rules.h"
+#include "txn/merge/refreshed_references.h"
 #include "txn/merge/replacements.h"
 #include "txn/merge/restored_edges.h"
 #include "txn/merge/row_merge.h"
@@ -122,9 +123,12 @@ class ThreeWay {
     if (decisions.is_repeatable && history_.is_merge())
       BRAID_TRY(check_untouched(sides, catalog->schema()));
     Outcome outcome;
+    std::optional<RefreshedReferences> references;
+    if (decisions.is_refresh)
+      BRAID_TRY(references.emplace(sides, catalog->schema(), conflicts).decide());
     const Resolve resolve = [&](Draft& rows) -> Result<std::optional<Deadlock>> {
       if (joins != nullptr) BRAID_TRY(joins->resolve_ambiguous(sides, rows));
-      return apply_rules(sides, decisions, rows, conflicts, outcome);
+      return apply_rules(sides, references ? &*references : nullptr, rows, conflicts, outcome);
     };
     std::shared_ptr<BulkMerge> bulk;
     BRAID_ASSIGN(const std::uint64_t affected, rows_affected_by_schema(inputs_, merged));
@@ -187,13 +191,16 @@ class ThreeWay {
   };
 
   /// Applies all rules that concern more than one row, in a draft that has the merged rows.
+  /// `references` is null unless it is a refresh.
   Result<std::optional<Deadlock>> apply_rules(const CorrectedSides& sides,
-                                              const Decisions& decisions, Draft& draft,
+                                              RefreshedReferences* references, Draft& draft,
                                               Conflicts& conflicts, Outcome& out) const {
     Disputes disputes(sides, draft, conflicts);
     if (correction_ != nullptr && correction_->apply)
       BRAID_TRY(correction_->apply(sides, !affected_.empty(), draft, conflicts));
     if (!history_.replay) BRAID_TRY(resolve_hidden_changes(sides, draft, conflicts));
+    BRAID_TRY(resolve_clashes(sides, draft, conflicts));
+    if (references != nullptr) BRAID_TRY(references->apply(draft));
     if (history_.is_merge()) BRAID_TRY(resolve_replacements(disputes));
     std::set<RowId> kept_nodes;
     LostWrites lost;
@@ -203,15 +210,13 @@ class ThreeWay {
       // The edges that a revert deletes with a node are the undone work.
       const bool may_restore =
           conflicts.may_keep_node() && !(history_.replay && history_.replay->is_revert);
-      BRAID_ASSIGN(has_changed, may_restore
-                                    ? restore_edges(sides, decisions.is_refresh, draft, kept_nodes)
-                                    : Result<bool>(false));
+      BRAID_ASSIGN(has_changed, may_restore ? restore_edges(sides, references, draft, kept_nodes)
+                                            : Result<bool>(false));
+      if (!has_changed && may_restore && references != nullptr) {
+        BRAID_ASSIGN(has_changed, references->keep_columns(draft));
+      }
       if (has_changed || !history_.is_merge() || !conflicts.are_all_resolved()) continue;
       BRAID_ASSIGN(has_changed, resolve_stale_commits(disputes, lost));
-    }
-    if (conflicts.are_all_resolved()) {
-      BRAID_ASSIGN(auto deadlock, resolve_references(draft, sides.tables, conflicts));
-      if (deadlock) return deadlock;
     }
     out.marks = std::move(disputes).take_marks();
     out.is_plain = out.marks.empty();

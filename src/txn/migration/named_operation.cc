@@ -63,11 +63,12 @@ StatementCounts count_named_changes(const schema::Document& before, const schema
   for (const std::size_t position : difference.erased) dropped.push_back(before.named[position]);
   for (std::size_t i = difference.kept; i < after.named.size(); ++i) {
     const schema::NamedDeclaration& one = after.named[i];
-    if (std::erase(dropped, one) == 0)
+    if (std::erase(dropped, one) == 0 && !one.is_plan())
       ++(one.is_constraint() ? counts.constraints_added : counts.indexes_added);
   }
+  // An edit changes a plan only to drop its key.
   for (const schema::NamedDeclaration& one : dropped)
-    ++(one.is_constraint() ? counts.constraints_removed : counts.indexes_removed);
+    ++(one.is_constraint() || one.is_plan() ? counts.constraints_removed : counts.indexes_removed);
   return counts;
 }
 

@@ -11,7 +11,7 @@
 #include "storage/schema/schemaless.h"
 #include "storage/table/embedded_vectors.h"
 #include "txn/history/ancestry.h"
-#include "txn/merge/bound_draft.h"
+#include "txn/merge/constraint_resolver.h"
 #include "txn/merge/merged_table.h"
 #include "txn/merge/row_sight.h"
 #include "txn/merge/row_text.h"
@@ -193,7 +193,6 @@ Result<MergePlan> plan_discard(const history::Store& store, const history::Commi
   BRAID_TRY(check_proposal(store, source, *target, nullptr));
   Draft draft(store, source.image, source.image.schema());
   BRAID_TRY(Discarder(draft, base.image, what).run());
-  BRAID_TRY(follow_references(draft));
   BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
   BRAID_TRY(check_amendment(source, draft, violations));
   if (!violations.empty()) {

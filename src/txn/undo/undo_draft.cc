@@ -127,10 +127,8 @@ class UndoDraft {
     }
     BRAID_TRY(enter_rows(tables, draft, conflicts));
     BRAID_TRY(remove_unneeded_nodes(draft));
+    BRAID_TRY(check_restored_keys(tables, draft));
     BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft, tables, conflicts));
-    if (!deadlock && conflicts.are_all_resolved()) {
-      BRAID_ASSIGN(deadlock, resolve_references(draft, tables, conflicts));
-    }
     if (deadlock && deadlock->declaration != nullptr &&
         relaxed_.emplace(deadlock->declaration->name, deadlock->winner).second)
       return std::optional<MergePlan>();
@@ -159,6 +157,19 @@ class UndoDraft {
   }
 
  private:
+  /// Enters the stored nodes that repeat a key which the undo returns to the plan.
+  Status check_restored_keys(const MergedTables& tables, Draft& draft) const {
+    if (!lacks_bindings(head_.image.schema(), draft)) return Unit{};
+    for (const auto& [id, table] : tables) {
+      if (table.type().is_edge) continue;
+      history::IdMerge ids;
+      BRAID_TRY(history::add_stored_ids(store_, head_.image, id, 0, ids));
+      draft.depend_on(id);
+      BRAID_TRY(enter_unbound_rows(draft, table, kOurs, /*is_unbound=*/true, std::move(ids)));
+    }
+    return Unit{};
+  }
+
   /// Applies the patches of the rows that a resolution has entered, and returns the others.
   std::map<RowKey, Patch> remaining_patches(Draft& draft) const {
     std::map<RowKey, Patch> patches;

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The keys and foreign keys that a load has inferred bind every writer."""
+"""The keys that a load has inferred bind every writer."""
 
 import contextlib
 import json
-import random
 import subprocess
 import threading
 import time
@@ -17,7 +16,6 @@ CUSTOMERS = "id,name,email\n1,Ann,a@example.org\n2,Bob,b@example.org\n3,Cat,c@ex
 ORDERS = "id,customer_id,total\n11,1,10\n12,2,20\n13,2,30\n"
 EDGES = "MATCH (o:Order)-[:HasCustomer]->(c) RETURN o.id, c.id ORDER BY o.id, c.id"
 NAMES = "MATCH (c:Customer) RETURN c.id, c.name ORDER BY c.id"
-ROUNDS = 30
 
 
 class Shop(RefreshCase):
@@ -49,7 +47,8 @@ class Keys(Shop):
     def test_a_statement_and_a_refresh_on_two_branches_make_one_row(self):
         agent = self.graph.create_branch("agent")
         agent.execute("MERGE (c:Customer {id: 4}) SET c.name = 'Dan'")
-        agent.execute("MERGE (o:Order {id: 14}) SET o.customer_id = 4")
+        agent.execute("MERGE (o:Order {id: 14}) SET o.customer_id = 4 "
+                      "WITH o MATCH (c:Customer {id: 4}) MERGE (o)-[:HasCustomer]->(c)")
         self.file("customers.csv", CUSTOMERS + "4,Dan,d@example.org\n")
         self.file("orders.csv", ORDERS + "14,4,40\n")
         self.graph.refresh()
@@ -146,75 +145,90 @@ class ChangedKeys(Shop):
             self.assertEqual(self.rows(EDGES, copy), [(11, 1), (12, 2), (13, 2)])
 
 
-class ForeignKeys(Shop):
-    def test_a_revert_does_not_repeat_an_edge_that_has_returned(self):
-        self.graph.execute("MATCH (o:Order {id: 11}) SET o.customer_id = null")
-        cleared = self.head()
-        self.graph.execute("MATCH (o:Order {id: 11}) SET o.customer_id = 1")
-        self.graph.revert(cleared)
-        self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2)])
+class NewRowsWithOneId(Shop):
+    def test_they_conflict_as_a_whole_and_keep_their_own_edges(self):
+        for branch, name, order in (("a", "Dan", 11), ("b", "Eve", 12)):
+            self.graph.create_branch(branch).execute(
+                f"MATCH (o:Order {{id: {order}}}) "
+                f"CREATE (o)-[:Seen]->(:Customer {{id: 4, {name}: true}})")
+        self.graph.merge("a")
+        self.graph.execute("MATCH (c:Customer {id: 4}) SET c.id = 5")
+        self.fails(braid.MergeConflictsError, self.graph.merge, "b")
+        for strategy, row in (("ours", (11, 5, True, None)), ("theirs", (12, 4, None, True))):
+            trial = self.graph.create_branch(strategy)
+            trial.merge("b", strategy=strategy)
+            self.assertEqual(self.rows("MATCH (o)-[:Seen]->(c) RETURN o.id, c.id, c.Dan, c.Eve",
+                                       trial), [row])
+        self.graph.execute("MATCH (c:Customer {id: 5}) DETACH DELETE c "
+                           "CREATE (:Customer {id: 5, name: 'Dan'})")
+        self.graph.merge("b")
+        self.assertEqual(self.rows(NAMES)[3:], [(4, None), (5, "Dan")])
 
-    def test_an_edge_cannot_be_written_against_its_column(self):
-        for text in ("MATCH (:Order {id: 11})-[e]->() DELETE e",
-                     "MATCH (o:Order {id: 11}), (c:Customer {id: 3}) "
-                     "CREATE (o)-[:HasCustomer]->(c)"):
-            with self.assertRaises(braid.Error) as raised:
-                self.graph.execute(text)
-            self.assertEqual(raised.exception.code, "constraint_violation")
-        self.assertEqual(self.rows(EDGES), [(11, 1), (12, 2), (13, 2)])
 
-    def test_a_merge_connects_the_rows_that_waited_and_its_revert_separates_them(self):
-        self.graph.create_branch("agent").execute("CREATE (:Customer {id: 4, name: 'Dan'})")
-        self.graph.execute("MATCH (o:Order {id: 11}) SET o.customer_id = 4")
-        self.assertEqual(self.rows(EDGES), [(12, 2), (13, 2)])
-        self.graph.merge("agent")
-        self.assertEqual(self.rows(EDGES), [(11, 4), (12, 2), (13, 2)])
-        self.graph.revert(self.head())
-        self.assertEqual(self.rows(EDGES), [(12, 2), (13, 2)])
+class DroppedKeys(Shop):
+    TWIN = "CREATE (:Customer {id: 2, name: 'Bo'})"
+    ALL = "MATCH (c:Customer) RETURN c.id, c.name ORDER BY c.id, c.name"
 
-    def change(self, rng, graph):
-        order, customer = rng.randrange(11, 17), rng.randrange(1, 6)
-        statements = (f"MERGE (o:Order {{id: {order}}}) SET o.customer_id = {customer}",
-                      f"MATCH (o:Order {{id: {order}}}) SET o.customer_id = null",
-                      f"MATCH (o:Order {{id: {order}}}) DETACH DELETE o",
-                      f"MERGE (:Customer {{id: {customer}}})",
-                      f"MATCH (c:Customer {{id: {customer}}}) DETACH DELETE c")
-        way = rng.randrange(6)
-        if way == 0:
-            graph.load([{"id": order, "customer_id": customer}], "Order", mode="merge")
-        elif way == 1:
-            graph.load([{"id": customer, "name": "New"}], "Customer", mode="merge")
-        elif way == 2:
-            with graph.transaction() as transaction:
-                for text in rng.choices(statements, k=3):
-                    transaction.execute(text)
-        else:
-            graph.execute(rng.choice(statements))
+    def drop(self, graph):
+        with self.assertRaises(braid.KeyConflictError) as raised:
+            graph.execute(self.TWIN)
+        graph.execute(raised.exception.details["remedy"].split(" run ")[1])
 
-    def test_edges_agree_with_their_columns_after_any_writes_merges_and_reverts(self):
-        rng = random.Random(7)
-        merged = 0
-        for step in range(ROUNDS):
-            side = self.graph.create_branch(f"side{step}")
-            for graph in (side, self.graph, side):
-                self.change(rng, graph)
-                self.assert_bound(graph)
-            if step % 5 == 0:
-                self.graph.command("optimize")
-            with contextlib.suppress(braid.MergeConflictsError):
-                self.graph.merge(f"side{step}", strategy=rng.choice(("fail", "ours", "theirs")))
-                merged += 1
-            self.assert_bound()
-            if rng.random() < 0.3:
-                with contextlib.suppress(braid.MergeConflictsError):
-                    self.graph.revert(rng.choice(self.graph.log(3)[:2]).id, strategy="theirs")
-                self.assert_bound()
-        self.assertGreater(merged, ROUNDS // 2)
+    def test_the_key_is_listed_until_it_is_dropped(self):
+        listed = "SHOW CONSTRAINTS YIELD labelsOrTypes, properties"
+        self.assertEqual(self.rows(listed), [(["Customer"], ["id"]), (["Order"], ["id"])])
+        self.drop(self.graph)
+        self.assertEqual(self.rows(listed), [(["Order"], ["id"])])
+        self.fails(braid.NotFoundError, self.graph.execute, "DROP CONSTRAINT key_of_Customer")
+
+    def test_loads_and_refreshes_still_find_their_rows(self):
+        self.drop(self.graph)
+        self.graph.execute(self.TWIN)
+        self.file("customers.csv", CUSTOMERS.replace("Bob", "Rob") + "4,Dan,d@example.org\n")
+        self.file("orders.csv", ORDERS + "14,2,40\n")
+        self.graph.refresh(infer=True)
+        self.load("id,name\n2,Robert\n", "more.csv", "Customer", mode="merge")
+        self.fails(braid.KeyConflictError, self.load, "id,name\n2,Ben\n", "again.csv", "Customer")
+        self.assertEqual(self.rows(self.ALL),
+                         [(1, "Ann"), (2, "Bo"), (2, "Robert"), (3, "Cat"), (4, "Dan")])
+        self.assertEqual(self.rows("MATCH (:Order {id: 14})-->(c) RETURN c.name"), [("Robert",)])
+        self.graph.execute(self.TWIN)
+
+    def test_two_branches_create_two_rows_and_bring_the_drop_along(self):
+        one = self.graph.create_branch("one")
+        self.drop(one)
+        for branch in (one.create_branch("two"), one):
+            branch.execute("CREATE (:Customer {id: 4, name: 'Dan'})")
+        self.graph.merge("one")
+        self.graph.merge("two")
+        self.assertEqual(self.rows(self.ALL)[3:], [(4, "Dan"), (4, "Dan")])
+
+    def test_a_revert_of_the_drop_conflicts_while_the_key_repeats(self):
+        self.drop(self.graph)
+        dropped = self.head()
+        self.graph.execute(self.TWIN)
+        self.fails(braid.MergeConflictsError, self.graph.revert, dropped)
+        self.graph.execute("MATCH (c:Customer {name: 'Bo'}) DELETE c")
+        self.graph.revert(dropped)
+        self.fails(braid.KeyConflictError, self.graph.execute, self.TWIN)
+
+    def test_an_export_loads_with_its_repeated_keys(self):
+        self.drop(self.graph)
+        self.graph.execute(self.TWIN)
+        files = self.graph.export(self.folder / "export", format="csv")
+        with braid.init(self.folder / "copy", self.graph.schema()) as copy:
+            copy.load(files)
+            self.assertEqual(self.rows(self.ALL, copy),
+                             [(1, "Ann"), (2, "Bo"), (2, "Bob"), (3, "Cat")])
+            self.assertEqual(self.rows(EDGES, copy), [(11, 1), (12, 2), (13, 2)])
 
 
 class RowRules(Shop):
-    def test_a_load_connects_hidden_rows_and_does_not_count_them(self):
+    def test_a_load_connects_no_hidden_row_and_repeats_no_hidden_key(self):
         self.graph.execute("CREATE (:Order {id: 14, customer_id: 4, total: 99})")
+        self.graph.execute("CREATE (:Order {id: 16, total: 99})")
+        if self.flags:
+            self.graph.execute("MATCH (o:Order {id: 16}) SET o.id = 17")
         FolderCase.cli(self, "backup", self.path, "backup")
         FolderCase.cli(self, "restore", "backup", "served")
         self.file("policy.yaml", json.dumps({
@@ -230,10 +244,12 @@ class RowRules(Shop):
             customer = bob.load(self.file("more.csv", "id,name\n4,Dan\n"), "Customer")
             order = bob.load(self.file("later.csv", "id,customer_id,total\n15,1,5\n"), "Order")
             self.assertEqual((customer.edges_inserted, order.edges_inserted), (0, 0))
+            taken = self.file("taken.csv", f"id,total\n{17 if self.flags else 16},5\n")
+            self.fails(braid.KeyConflictError, bob.load, taken, "Order")
             self.assertEqual(self.rows(EDGES, bob), [(12, 2), (13, 2)])
         server.stop()
         with braid.connect(self.folder / "served") as whole:
-            self.assertEqual(self.rows(EDGES, whole), [(11, 1), (12, 2), (13, 2), (14, 4), (15, 1)])
+            self.assertEqual(self.rows(EDGES, whole), [(11, 1), (12, 2), (13, 2)])
             self.assertEqual(whole.command("verify")["findings"], [])
 
 
@@ -251,10 +267,6 @@ class TypedChangedKeys(ChangedKeys):
     def test_the_loss_of_the_declared_key_is_not_reverted(self):
         self.change_key()
         self.fails(braid.UnsupportedError, self.graph.revert, self.head())
-
-
-class TypedForeignKeys(ForeignKeys):
-    flags = ()
 
 
 if __name__ == "__main__":

@@ -67,7 +67,7 @@ class LaterLoads(PlanCase):
             self.assertEqual((receipt.edges_updated, receipt.edges_deleted, self.said), (1, 1, ""))
             self.assertEqual(self.rows(BUYERS), [(11, "Dan"), (13, "Cat"), (14, "Ann")])
             self.assertIsNone(self.load({"orders": "id,customer_id 12,"}, mode="merge").commit)
-            self.assertEqual(self.rows("SHOW INDEXES") + self.rows("SHOW CONSTRAINTS"), [])
+            self.assertEqual(self.rows("SHOW INDEXES"), [])
 
     def test_a_row_that_a_refresh_keeps_has_one_edge_of_its_key(self):
         paths = self.files(SHOP)
@@ -79,7 +79,8 @@ class LaterLoads(PlanCase):
             return [tuple(row) for row in self.graph.query(BUYERS)]
 
         for _ in self.graphs(paths):
-            self.graph.execute("MATCH (o:Order {id: 12}) SET o.customer_id = 1")
+            self.graph.execute("MATCH (o:Order {id: 12})-[e]->(), (c:Customer {id: 1}) DELETE e "
+                               "SET o.customer_id = 1 CREATE (o)-[:HasCustomer]->(c)")
             kept = [(11, "Ann"), (12, "Ann")]
             self.assertCountEqual(refresh("1,Ann 2,Bob", "11,1", strategy="ours"), kept)
             self.assertCountEqual(refresh("1,Ann 2,Bob", "11,1"), kept)

@@ -16,7 +16,6 @@
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/kept_keys.h"
 #include "storage/table/large_values.h"
-#include "storage/table/plan_binder.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/row_hash.h"
 #include "txn/commit/record_time.h"
@@ -189,7 +188,7 @@ Status StagingArea::record_reads(const commit::BuildFunction& build) {
 }
 
 // Removing an edge and adding its id again is an update in the end. It may move the edge only
-// if MERGE or a foreign key chose the id.
+// if MERGE or a load derived the id.
 Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
   for (const table::TableChanges& changed : changes.tables) {
     const auto written = written_.find(changed.table);
@@ -202,11 +201,7 @@ Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
       if (is_hidden)
         return Error(ErrorCode::key_conflict, "an edge with this id already exists")
             .with("id", row.id);
-      const schema::Schema& schema = snapshot_.image().schema();
-      const schema::RecordType& type = *table::type_of(schema, changed.table);
-      if (columnar::DerivedId::parse(row.id) ||
-          !table::PlanBinder::links_of(schema.bindings(), type, row).empty())
-        continue;
+      if (columnar::DerivedId::parse(row.id)) continue;
       BRAID_ASSIGN(const auto stored, snapshot_.image().row(changed.table, row.id));
       if (!stored || (stored->row.src == row.src && stored->row.dst == row.dst)) continue;
       return Error(ErrorCode::key_conflict,

@@ -90,6 +90,9 @@ Result<Value::List> GraphqlRun::column(const graphql::Statement& statement, cons
         area_->stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
     if (!staged)
       return write::with_embedding_remedy(staged.error(), snapshot_.image().schema(), *writer);
+    for (Warning& each : result->warnings) {
+      if (each.code() == "foreign_key") warnings_.push_back(std::move(each));
+    }
   }
   Value::List out;
   out.reserve(result->rows.size());
@@ -245,6 +248,7 @@ Result<QueryResult> GraphqlRun::run(const GraphqlRequest& request) {
     out.columns.push_back(field.key);
     row.push_back(*std::move(value));
   }
+  out.warnings = std::exchange(warnings_, {});
   return out;
 }
 

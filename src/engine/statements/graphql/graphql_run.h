@@ -55,6 +55,8 @@ class GraphqlRun {
   /// Keeps their chunks from being swept.
   std::map<std::string, blob::Staged> blobs_;
   domain::ModalityCounts counts_;
+  /// The notes about the writes of the present run(). Those about its Cypher would mislead.
+  std::vector<Warning> warnings_;
 };
 
 }  // namespace braid::engine

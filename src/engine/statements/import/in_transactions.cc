@@ -440,7 +440,12 @@ class BatchedStatement {
   void note(const std::vector<Warning>& warnings) {
     constexpr std::size_t kWarningsMax = 50;
     for (const Warning& warning : warnings) {
-      if (warnings_.size() < kWarningsMax && std::ranges::count(warnings_, warning) == 0)
+      // The notes about one foreign key differ in the row that their remedy names.
+      const std::size_t compared = warning.code() == "foreign_key" ? warning.find(';') : SIZE_MAX;
+      const auto is_same = [&](const Warning& known) {
+        return known.compare(0, compared, warning, 0, compared) == 0;
+      };
+      if (warnings_.size() < kWarningsMax && std::ranges::none_of(warnings_, is_same))
         warnings_.push_back(warning);
     }
   }

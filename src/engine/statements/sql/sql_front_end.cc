@@ -240,13 +240,16 @@ struct SqlWrite {
     auto plan = repeatable_plan(options, write::WhenTouched::kPreparedOutside);
     plan.domain_reads = std::make_shared<commit::DomainReads>();
     plan.domain_reads->position = head.root().position;
+    StatementResult result;
+    table::MutationBuilder::Options how{writer->hash_salt(), vectors.get()};
+    how.warnings = &result.returned.warnings;
     plan.build = [&](const table::Image& image) {
-      return build(at_head, image, {writer->hash_salt(), vectors.get()}, fresh_id, plan);
+      how.warnings->clear();
+      return build(at_head, image, how, fresh_id, plan);
     };
     request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
       return plan;
     };
-    StatementResult result;
     if (transaction != nullptr) {
       BRAID_TRY(transaction->run(request));
     } else {

@@ -206,6 +206,8 @@ Status GraphWriter::take_planned_id(Element node, Draft& draft) {
   for (std::size_t i = 0; type.is_schemaless && kind == nullptr && i < draft.labels->size(); ++i)
     kind = graph_.schema().bindings().find((*draft.labels)[i]);
   if (kind == nullptr || kind->key.empty()) return Unit{};
+  // If the key may repeat, only MERGE says that two branches mean the same node.
+  if (!kind->is_unique && draft.pattern == 0) return Unit{};
   std::vector<std::string> members;
   for (const std::string& name : kind->key) {
     const auto at = draft.assigned.find(name);
