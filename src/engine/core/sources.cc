@@ -2,6 +2,7 @@
 #include "engine/core/sources.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -11,10 +12,11 @@
 #include "base/util/references.h"
 #include "engine/core/graph_calls.h"
 #include "engine/core/merges.h"
+#include "formats/input/tabular/mapping/names.h"
 #include "storage/schema/load_declaration.h"
 #include "storage/table/row_hash.h"
 #include "txn/load/refresh.h"
-#include "txn/load/sources.h"
+#include "txn/load/source_readings.h"
 
 namespace braid::engine {
 namespace {
@@ -47,6 +49,72 @@ std::vector<std::string> types_of(const write::Supplier& supplier, const schema:
   return {names.begin(), names.end()};
 }
 
+/// Gives the spellings of columns as the option that replaces them, and adds the columns if they
+/// differ.
+void add_shown_options(const SourceOptions& options, SourceOptions& shown) {
+  using namespace tabular;
+  const auto add = [&](Option option) {
+    if (std::ranges::count(shown, option) == 0) shown.push_back(std::move(option));
+  };
+  std::map<std::string, std::map<std::string, std::vector<std::string>>> spellings;
+  for (const Option& each : options) {
+    if (const auto names = each.first == kSpelling ? name_pair_of(each.second) : std::nullopt) {
+      spellings[std::string(matter_of(each))][names->second].push_back(names->first);
+    } else if (!is_one_of(each.first, {kHeaderNames, kSignedColumn, kWasUtf8, kBothMarks,
+                                       kDelimiters, kSetByUser}) &&
+               each != Option("delimiter", ",")) {
+      add(each);
+    }
+  }
+  for (const auto& [matter, words] : spellings) {
+    const std::string_view general = option_in(options, matter);
+    for (const auto& [word, columns] : words) {
+      const bool is_for_all = general == word || (general.empty() && words.size() == 1);
+      add({matter, is_for_all ? word : fmt::format("{} for {}", word, join_words(columns, ", "))});
+    }
+  }
+}
+
+/// A source without sections is read as the plan of its type says.
+SourceOptions shown_options(const write::Source& source, const write::Reading& reading,
+                            const schema::Schema& schema) {
+  const auto stored = tabular::StoredOptions::of(reading.options);
+  SourceOptions shown = tabular::other_options(stored.head);
+  for (const tabular::TableOptions& table : stored.tables)
+    add_shown_options(stored.completed(table.options), shown);
+  if (!stored.tables.empty()) return shown;
+  const schema::NamedDeclaration* plan = nullptr;
+  for (const bool is_edge : {true, false}) {
+    if (plan == nullptr && source.types.size() == 1)
+      plan = schema::find_plan(schema.document().named, is_edge, *source.types.begin());
+  }
+  add_shown_options(
+      tabular::options_without_section(stored, tabular::options_in_plan(plan, reading.location)),
+      shown);
+  return shown;
+}
+
+/// The reading options wait in the head until a load has applied them to each table.
+SourceOptions changed_options(const SourceOptions& options, const SourceChange& change) {
+  auto stored = tabular::StoredOptions::of(options);
+  // An empty section keeps the reading clauses of the plan from applying.
+  if (change.resets) stored = {.tables = {{}}};
+  SourceOptions added = change.options;
+  for (const auto& [name, value] : change.options) {
+    tabular::erase_option(stored.head, name);
+    const tabular::Option flag(tabular::kSetByUser, name);
+    const bool names_columns = name.ends_with("_column") || name == "reference";
+    if ((tabular::is_reading_option({name, value}) || names_columns) &&
+        std::ranges::count(added, flag) == 0)
+      added.push_back(flag);
+    for (tabular::TableOptions& table : stored.tables) {
+      if (!tabular::is_reading_option({name, value})) tabular::erase_option(table.options, name);
+    }
+  }
+  stored.head = tabular::overlaid(std::move(stored.head), added);
+  return stored.list();
+}
+
 base::Digest digest_of(const SourceChange& change) {
   base::ByteWriter out;
   for (const std::string* const text : {&change.name, &change.location, &change.directory})
@@ -75,20 +143,13 @@ Status apply_change(const SourceChange& change, const GraphCore& core, const std
         .with("remedy", "add <location PATH>"_refs);
   }
   source.allows_loss = change.allows_loss.value_or(source.allows_loss);
-  for (write::Reading& reading : source.readings) {
-    std::erase_if(reading.options, [&](const auto& stored) {
-      return change.resets || std::ranges::count(change.options, stored.first,
-                                                 &SourceOptions::value_type::first) > 0;
-    });
-    reading.options = write::options_for({.readings = {reading}},
-                                         {reading.kind, reading.location, change.options});
-  }
+  for (write::Reading& reading : source.readings)
+    reading.options = changed_options(reading.options, change);
   if (change.location.empty()) return Unit{};
   write::Reading moved = write::reading_at(change.location, change.directory, core.folder());
-  if (!source.readings.empty() && !source.readings.front().is_frame())
-    moved.options = source.readings.front().options;
-  moved.options =
-      write::options_for({.readings = {moved}}, {moved.kind, moved.location, change.options});
+  moved.options = !source.readings.empty() && !source.readings.front().is_frame()
+                      ? source.readings.front().options
+                      : changed_options({}, change);
   write::update_source(all, *id,
                        {.name = change.name,
                         .readings = {std::move(moved)},
@@ -129,9 +190,9 @@ Result<std::vector<SourceInfo>> list_sources(const Graph& graph, std::string_vie
                       source.principals.contains(principal)};
       for (const write::Reading& reading : source.readings) {
         const bool is_file = !reading.is_frame();
-        info.inputs.push_back({is_file ? reading.location : "",
-                               is_file ? write::path_of(reading, core.folder()) : "",
-                               reading.options});
+        info.inputs.push_back(
+            {is_file ? reading.location : "", is_file ? write::path_of(reading, core.folder()) : "",
+             shown_options(source, reading, schema), tabular::other_options(reading.options)});
       }
       infos.push_back(std::move(info));
     }
@@ -141,16 +202,19 @@ Result<std::vector<SourceInfo>> list_sources(const Graph& graph, std::string_vie
   return with_sources<std::vector<SourceInfo>>(permit, branch, list);
 }
 
-Result<std::vector<InputOrigin>> stored_origins(const Graph& graph, std::string_view branch,
-                                                const std::vector<RefreshedInput>& inputs) {
-  const auto complete = [&](const GraphCore& core, const schema::Schema& /*schema*/,
+Result<std::vector<StoredInput>> stored_inputs(const Graph& graph, std::string_view branch,
+                                               const std::vector<RefreshedInput>& inputs,
+                                               bool is_retry) {
+  const auto complete = [&](const GraphCore& core, const schema::Schema& schema,
                             const write::Suppliers& all) {
     const auto find = [&](const write::StatedInput& stated) {
       return write::find_source(all, {stated.source, {stated.reading}}, /*is_refresh=*/true);
     };
-    std::vector<InputOrigin> origins;
+    std::vector<StoredInput> found;
     for (const auto& [input, previous] : inputs) {
-      InputOrigin& origin = origins.emplace_back(input.options->origin.value_or(InputOrigin()));
+      StoredInput& own =
+          found.emplace_back(StoredInput{input.options->origin.value_or(InputOrigin())});
+      InputOrigin& origin = own.origin;
       const write::StatedInput stated = write::stated_input(input, core.folder());
       std::optional<std::uint64_t> id = find(stated);
       if (!id && previous && origin.source.empty()) {
@@ -158,13 +222,43 @@ Result<std::vector<InputOrigin>> stored_origins(const Graph& graph, std::string_
         if (id) origin.source = write::name_of(*id, all.by_id.at(*id));
       }
       if (!id) continue;
+      const write::Source& source = all.by_id.at(*id).source;
       write::Reading reading = stated.reading;
       reading.options = origin.options;
-      origin.options = write::options_for(all.by_id.at(*id).source, reading);
+      const tabular::StoredOptions stored = write::options_of(source, reading);
+      SourceOptions read = tabular::reading_options(origin.options);
+      if (is_retry && !tabular::has_option(stored.head, tabular::kSetByUser))
+        read = tabular::overlaid(tabular::reading_options(stored.head), read);
+      origin.options = write::row_options_for(source, reading);
+      origin.options.insert(origin.options.end(), read.begin(), read.end());
+      own.source = write::name_of(*id, all.by_id.at(*id));
+      own.is_in_place = !reading.is_frame() && std::ranges::count(source.readings, reading.location,
+                                                                  &write::Reading::location) > 0;
+      own.options = shown_options(source, {reading.kind, reading.location, stored.list()}, schema);
     }
-    return origins;
+    return found;
   };
-  return with_sources<std::vector<InputOrigin>>(Permit(graph), branch, complete);
+  return with_sources<std::vector<StoredInput>>(Permit(graph), branch, complete);
+}
+
+Result<std::shared_ptr<const tabular::KnownSources>> sources_for_inference(
+    const Graph& graph, const LoadOptions& load) {
+  using Known = std::shared_ptr<const tabular::KnownSources>;
+  if (load.mode == LoadMode::kRefresh) {
+    const auto all = [](const GraphCore& core, const schema::Schema& /*schema*/,
+                        const write::Suppliers& sources) {
+      const std::string no_name;
+      return write::known_sources(std::make_shared<const write::Suppliers>(sources), core.folder(),
+                                  &no_name);
+    };
+    return with_sources<Known>(Permit(graph), load.branch, all);
+  }
+  return Permit(graph).run(
+      {need::change(load.branch, "load")}, [&](GraphCore& core) -> Result<Known> {
+        BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+        BRAID_ASSIGN(const write::BranchSources sources, write::sources_for_load(*writer, load));
+        return write::known_sources(sources.all, core.folder(), nullptr);
+      });
 }
 
 Result<Receipt> change_source(Graph& graph, const SourceChange& change,

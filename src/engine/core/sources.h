@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,6 +12,10 @@
 
 #include "braid/graph.h"
 #include "braid/input.h"
+
+namespace braid::tabular {
+struct KnownSources;
+}  // namespace braid::tabular
 
 namespace braid::engine {
 
@@ -20,7 +25,10 @@ struct SourceInput {
   /// The location as it is stored, and the path at which a client finds it. A frame has neither.
   std::string location;
   std::string path;
+  /// All with which its files are read.
   SourceOptions options;
+  /// Those that say what its rows are, which a client passes to a refresh.
+  SourceOptions row_options = {};
 };
 
 struct SourceInfo {
@@ -42,9 +50,24 @@ struct RefreshedInput {
   /// The copy that was loaded last. If its location has a source, the input replaces that.
   std::optional<LoadSource> previous = {};
 };
-/// Returns the origin of each input, with the options that its source keeps. It reads no input.
-Result<std::vector<InputOrigin>> stored_origins(const Graph& graph, std::string_view branch,
-                                                const std::vector<RefreshedInput>& inputs);
+struct StoredInput {
+  /// It has the stored options that say what the rows are.
+  InputOrigin origin;
+  /// The name of its source, if it has one, and whether it is at a location of that.
+  std::string source = {};
+  bool is_in_place = false;
+  /// SourceInput::options.
+  SourceOptions options = {};
+};
+/// It reads no input. For a retry, the origins have all options that Braid 0.2.0 has counted as a
+/// part of the request.
+Result<std::vector<StoredInput>> stored_inputs(const Graph& graph, std::string_view branch,
+                                               const std::vector<RefreshedInput>& inputs,
+                                               bool is_retry);
+/// The stored options, for the inference of a load. The result may be null. It needs the
+/// same rights as that load.
+Result<std::shared_ptr<const tabular::KnownSources>> sources_for_inference(const Graph& graph,
+                                                                           const LoadOptions& load);
 
 struct SourceChange {
   std::string name;

@@ -11,6 +11,8 @@
 #include "base/env/env.h"
 #include "base/util/ascii.h"
 #include "engine/core/handles.h"
+#include "engine/core/sources.h"
+#include "engine/data/review/refresh_request.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/load_report.h"
@@ -28,13 +30,6 @@ namespace braid::ops {
 namespace {
 
 using tabular::infer::StoredTypes;
-
-/// A retry needs no plan, and its branch may be gone.
-bool is_answered(const Call& call, const Graph& graph, const LoadOptions& load) {
-  if (load.key.empty() || call.host().staging()) return false;
-  const Result<std::optional<KeyUse>> use = graph.find_key(load.key, load.actor);
-  return use && use->has_value() && !(*use)->operation;
-}
 
 /// The queries for the label of each node, and for the text by which files name it.
 std::vector<std::string> queries_for_keys(const schema::Schema& schema) {
@@ -101,6 +96,12 @@ void drop_undeclared_foreign_keys(const schema::Schema& schema, const std::vecto
 }
 
 }  // namespace
+
+bool is_answered(const Call& call, const Graph& graph, const LoadOptions& load) {
+  if (load.key.empty() || call.host().staging()) return false;
+  const Result<std::optional<KeyUse>> use = graph.find_key(load.key, load.actor);
+  return use && use->has_value() && !(*use)->operation;
+}
 
 std::string check_infer_memory(std::string_view value) {
   return check_memory_size_from(kLoadMemoryBytesMin, value);
@@ -177,6 +178,13 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
   context.may_skip_rows = may_skip_rows(call.arguments());
   BRAID_ASSIGN(context.stored, stored_types(call, graph, head, load, catalog.schema()));
   context.plan = {&catalog.schema(), schema::plan_of(catalog.schema())};
+  context.is_for_load = true;
+  LoadOptions target = load;
+  if (load.mode == LoadMode::kRefresh) target.branch = engine::refreshed_branch(graph, load);
+  // The load reports a refusal in its own words.
+  const auto sources = engine::sources_for_inference(graph, target);
+  if (!sources && sources.error().code() != ErrorCode::denied) return sources.error();
+  if (sources) context.plan.sources = *sources;
   const auto read = [&](const std::string& query) {
     const QueryOptions options{
         .name = {}, .language = Language::kCypher, .cancellation = call.arguments().cancellation};
@@ -212,10 +220,13 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
   return inference;
 }
 
-void Inference::report(const Call& call) const {
+void Inference::report(const Call& call, const LoadOptions& load) const {
   const std::vector<LoadWarning>& warnings = proposal_.warnings;
+  const auto warn = [&](const LoadWarning& each) {
+    load.warn ? load.warn(each) : warn_of_input(call, each);
+  };
   if (wants_json(call.arguments())) {
-    for (const LoadWarning& warning : warnings) warn_of_input(call, warning);
+    for (const LoadWarning& warning : warnings) warn(warning);
     return;
   }
   for (const LoadStep& step : proposal_.plan) call.notify({.text = printable(step.summary) + '\n'});
@@ -231,7 +242,7 @@ void Inference::report(const Call& call) const {
       joined[same->second].file += ", " + warning.file;
     }
   }
-  for (const LoadWarning& warning : joined) warn_of_input(call, warning);
+  for (const LoadWarning& warning : joined) warn(warning);
 }
 
 void Inference::add_plan(const Call& call, Value::Object& result) const {
@@ -260,7 +271,9 @@ std::vector<LoadSource> Inference::planned_sources(LoadMode mode,
     paths.push_back(paths_[step.source]);
     InputOptions input = step.options;
     input.directory = source.options->directory;
+    // Inference may have read the table under another name, and has added to its options.
     input.origin = source.options->origin;
+    if (input.origin && step.options.origin) input.origin->options = step.options.origin->options;
     // The plan asks for it, in the modes that allow it.
     if (mode > LoadMode::kMerge && mode != LoadMode::kRefresh)
       input.create_nodes = source.options->create_nodes;
@@ -282,7 +295,7 @@ Status Inference::check_rows(Call& call, LoadOptions options) const {
 Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) const {
   // With --json, the standard error of a failed command is one object.
   const bool reports_first = !wants_json(call.arguments());
-  if (reports_first) report(call);
+  if (reports_first) report(call, options);
   std::vector<std::string> paths;
   std::vector<LoadSource> sources = planned_sources(options.mode, paths);
   options.plan = proposal_.declarations;
@@ -290,9 +303,9 @@ Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) c
   BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths, options));
   std::vector<LoadSource> requested;
   for (std::size_t i = 0; i < paths_.size(); ++i) requested.push_back(open_(i));
-  BRAID_ASSIGN(Receipt receipt, load_and_report(call, graph, std::move(sources), std::move(options),
+  BRAID_ASSIGN(Receipt receipt, load_and_report(call, graph, std::move(sources), options,
                                                 proposal_.warnings, std::move(requested)));
-  if (!reports_first) report(call);
+  if (!reports_first) report(call, options);
   if (rejects != nullptr && !receipt.replayed) rejects->finish(call);
   return receipt;
 }

@@ -31,6 +31,8 @@ inline constexpr Field kRejects{
 Result<std::unique_ptr<Rejects>> open_rejects(Call& call, const std::vector<std::string>& paths,
                                               LoadOptions& load);
 std::vector<std::string> paths_of(const std::vector<InputFile>& files);
+/// Whether the load is a retry. That needs no plan, and its branch may be gone.
+bool is_answered(const Call& call, const Graph& graph, const LoadOptions& load);
 /// The version that the rows will be added to.
 Result<Snapshot> target_of_load(const Graph& graph, const LoadOptions& load);
 
@@ -44,8 +46,9 @@ class Inference {
                                      const LoadOptions& load);
 
   const SchemaProposal& proposal() const { return proposal_; }
-  /// Shows the plan and the guesses; with --json, only the guesses.
-  void report(const Call& call) const;
+  /// Shows the plan and the guesses; with --json, only the guesses. LoadOptions::warn takes the
+  /// guesses if it is set.
+  void report(const Call& call, const LoadOptions& load = {}) const;
   /// Adds the member `plan` to a result in JSON.
   void add_plan(const Call& call, Value::Object& result) const;
   /// Fails as load() would on a new graph.

@@ -79,13 +79,16 @@ Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource
   // With --json, the standard error of a failed operation is one object, so warnings wait for
   // the outcome.
   std::vector<LoadWarning> deferred;
+  const auto show = [&call, own = std::move(load.warn)](const LoadWarning& warning) {
+    own ? own(warning) : warn_of_input(call, warning);
+  };
   load.warn = [&](const LoadWarning& warning) {
     if (known.contains({warning.kind, warning.file, warning.column})) return;
     if (wants_json(call.arguments())) {
       deferred.push_back(warning);
     } else {
       meter.clear();
-      warn_of_input(call, warning);
+      show(warning);
     }
   };
   std::vector<Error> bad_rows;
@@ -103,7 +106,7 @@ Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource
   if (!receipt && receipt.error().code() != ErrorCode::merge_conflicts &&
       wants_json(call.arguments()))
     return with_warnings(with_warnings(receipt.error(), reported), deferred);
-  for (const LoadWarning& warning : deferred) warn_of_input(call, warning);
+  for (const LoadWarning& warning : deferred) show(warning);
   return receipt;
 }
 
@@ -142,7 +145,8 @@ std::string failed_load_text(const Error& error, std::span<const Error> bad_rows
   std::string text = error_text(error, nullptr, style);
   const std::string* const constraint = error.detail("constraint");
   const char* const of_endpoints = error.code() == ErrorCode::constraint_violation &&
-                                           constraint != nullptr && *constraint == "endpoint"
+                                           constraint != nullptr && *constraint == "endpoint" &&
+                                           error.detail("create_nodes") == nullptr
                                        ? "hint: <create_nodes> creates the missing nodes\n"_refs
                                        : "";
   if (bad_rows.size() < 2) return base::plain(text + of_endpoints);

@@ -15,6 +15,8 @@
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/groups/merge.h"
+#include "engine/operations/inference.h"
+#include "engine/operations/refresh_hints.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
 #include "engine/statements/branch_statement.h"
@@ -70,10 +72,10 @@ Result<decltype(RefreshOptions::previous)> previous_files(Call& call,
       });
 }
 
-/// Gives each file the options that its source keeps.
+/// Gives each file the stored options that say what its rows are, and tells `hints` its source.
 Result<std::vector<InputFile>> with_stored_options(Call& call, const Graph& graph,
                                                    std::vector<InputFile> files,
-                                                   const LoadOptions& load) {
+                                                   const LoadOptions& load, RefreshHints& hints) {
   const std::vector<std::string> previous = call.arguments().texts(kPreviousFiles);
   std::vector<engine::RefreshedInput> inputs;
   for (const InputFile& file : files) {
@@ -85,14 +87,17 @@ Result<std::vector<InputFile>> with_stored_options(Call& call, const Graph& grap
     options.origin = {.location = path, .options = origin_of(file).options};
     each.previous = LoadSource{path, {}}.with(std::move(options));
   }
-  const auto origins = engine::stored_origins(graph, engine::refreshed_branch(graph, load), inputs);
+  const auto origins = engine::stored_inputs(graph, engine::refreshed_branch(graph, load), inputs,
+                                             is_answered(call, graph, load));
   // The refresh itself reports these, unless it is a retry.
   if (!origins && (origins.error().code() == ErrorCode::denied ||
                    origins.error().code() == ErrorCode::not_found))
     return files;
   BRAID_TRY(origins);
+  if (previous.empty()) hints.learn(call, graph, files, *origins);
   for (std::size_t i = 0; i < files.size(); ++i) {
-    BRAID_ASSIGN(files[i], input_file(files[i].path, call.arguments().directory, (*origins)[i]));
+    BRAID_ASSIGN(files[i],
+                 input_file(files[i].path, call.arguments().directory, (*origins)[i].origin));
   }
   return files;
 }
@@ -133,7 +138,7 @@ Result<Value::Object> inputs_to_refresh(const Graph& graph, const Arguments& arg
     BRAID_TRY(check_refreshable(source));
     for (const engine::SourceInput& input : source.inputs) {
       Value::List options;
-      for (const auto& [name, value] : input.options)
+      for (const auto& [name, value] : input.row_options)
         options.emplace_back(json::object({{"name", name}, {"value", well_formed(value)}}));
       inputs.emplace_back(
           json::object({{"path", well_formed(input.path)}, {"options", std::move(options)}}));
@@ -175,11 +180,13 @@ Status run_refresh(Call& call, const std::vector<InputFile>& files, const LoadOp
   settings.report = [&](const RefreshReport& made) { report = made; };
   LoadOptions options = load;
   options.refresh = std::make_shared<const RefreshOptions>(std::move(settings));
+  RefreshHints hints;
+  options.warn = [&](const LoadWarning& warning) { warn_of_input(call, hints.reworded(warning)); };
   return call.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const auto inputs, with_stored_options(call, graph, files, load));
+    BRAID_ASSIGN(const auto inputs, with_stored_options(call, graph, files, load, hints));
     const Result<Receipt> receipt = step(graph, inputs, options);
     if (!receipt && !(report && receipt.error().code() == ErrorCode::merge_conflicts))
-      return receipt.error();
+      return hints.reworded(call, receipt.error());
     BRAID_ASSERT(report.has_value());
     Value::Object head =
         columnar::make_fields({{"outcome", engine::merge_outcome_name(report->merge.outcome)}});

@@ -189,6 +189,16 @@ NamedDeclaration without_replaced(NamedDeclaration plan, const NamedDeclaration&
   return plan;
 }
 
+/// A `rename` that only gives a stored `column` another type has done its work.
+void drop_new_stated_types(const NamedDeclaration& stored, NamedDeclaration& merged) {
+  const ClauseRivals rivals(&stored);
+  std::erase_if(merged.clauses, [&](const LoadClause& clause) {
+    return clause.word == "rename" && rivals.of(clause) == nullptr &&
+           clause.arguments[1].starts_with(clause.arguments[0] + ':') &&
+           rivals.of({"column", {clause.arguments[0]}}) != nullptr;
+  });
+}
+
 /// Lets `guessed` and `unit` follow the properties that were renamed.
 void rename_guesses(const Schema& before, const Schema& after, NamedDeclaration& plan) {
   const RecordType* is = after.node_type(plan.labels.front());
@@ -368,6 +378,7 @@ Result<NamedList> with_plan(NamedList list, const NamedList& more) {
     if (found != list.end()) {
       const NamedDeclaration kept = without_replaced(*found, each);
       if (!kept.is_plan() || !kept.clauses.empty()) merged = merge_plans(nullptr, kept, each);
+      if (merged) drop_new_stated_types(*found, *merged);
       // The order of the clauses is no reason for a new schema.
       const ClauseRivals stored(&*found);
       const auto is_stored = [&](const LoadClause& one) {

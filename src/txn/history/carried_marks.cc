@@ -58,6 +58,8 @@ class MarkCarrier {
       if (mark.kind == table::MarkKind::kBroughtUndo) of_commits_.push_back(mark);
       if (mark.kind == table::MarkKind::kRefreshed && !is_merge)
         of_commits_.push_back({.kind = mark.kind, .origin = place, .detail = mark.detail});
+      if (mark.kind == table::MarkKind::kSupplied && mark.table == TableId{} && !is_merge)
+        of_commits_.push_back({.kind = mark.kind, .origin = place});
     }
     if (commit::is_reduced(read.record, state::SectionTag::marks) ||
         (is_merge && read.commit.marks.empty())) {

@@ -20,7 +20,9 @@
 #include "txn/load/load_table.h"
 #include "txn/load/planned_facts.h"
 #include "txn/load/refresh_load.h"
+#include "txn/load/source_readings.h"
 #include "txn/write/callers_function.h"
+#include "txn/write/writer.h"
 
 namespace braid::write {
 namespace {
@@ -167,6 +169,19 @@ class SourceReader {
                    return sample_values(target.planned, target.image(), is_edge, label, id);
                  }}) {}
 
+  /// Call it before the first source.
+  Status find_stored_options() {
+    const RefreshLoad* const refresh = target_.planned.refresh;
+    if (refresh != nullptr) {
+      sources_.all = std::make_shared<const Suppliers>(refresh->sources());
+    } else {
+      BRAID_ASSIGN(sources_, sources_for_load(target_.writer, target_.options));
+    }
+    mapper_.use_sources(known_sources(sources_.all, target_.writer.options().folder,
+                                      refresh != nullptr ? &refresh->stated_source() : nullptr));
+    return Unit{};
+  }
+
   /// Returns the digest of the source's bytes.
   Result<base::Digest> read(std::size_t index, LoadSource source) {
     // The next process to open the graph waits for this load, and its input may be long.
@@ -175,7 +190,12 @@ class SourceReader {
       BRAID_TRY(target_.check_open());
       return next(out, size);
     };
+    if (const RefreshLoad* const refresh = target_.planned.refresh) {
+      source = with_row_options(std::move(source), *sources_.all, target_.planned.folder,
+                                refresh->stated_source());
+    }
     stated_input_ = stated_input(source, target_.planned.folder);
+    stated_input_.finds_options = sources_.is_marked;
     BRAID_ASSIGN(tabular::Input input, guarded_input(std::move(source)));
     const LoadMode mode = target_.options.mode;
     if (input.options.create_nodes && (mode == LoadMode::kOverwrite || mode == LoadMode::kReplace))
@@ -223,6 +243,7 @@ class SourceReader {
         stated_.push_back({name_, mapper_.stated_types(), is_empty, mapper_.unchecked_columns()});
       if (is_empty && target_.options.allow_empty && input.options.type.empty())
         depends_on_paths_ = true;
+      target_.planned.places[index_].stated.learned = mapper_.finish(warnings);
       return warn(warnings);
     };
     BRAID_TRY(opener_.for_each_table(input, warnings, visit));
@@ -234,6 +255,7 @@ class SourceReader {
     BRAID_TRY(opener_.check_options());
     RefreshLoad* const refresh = target_.planned.refresh;
     target_.planned.stated_rows = target_.rows.size();
+    add_read_spellings(target_.planned);
     if (refresh != nullptr) BRAID_TRY(refresh->choose_sources(target_.planned));
     BRAID_TRY(settle_empty_tables(target_, stated_));
     if (!target_.planned.plan.empty()) BRAID_TRY(apply_keys(target_.planned, target_.image()));
@@ -402,6 +424,7 @@ class SourceReader {
   std::size_t index_ = 0;
   std::string name_;
   StatedInput stated_input_;
+  BranchSources sources_;
 };
 
 }  // namespace
@@ -439,6 +462,7 @@ Result<base::Digest> read_sources(std::vector<LoadSource> sources, const LoadTar
   LoadRequest request(sources, target.options);
   SourceReader reader(target);
   reader.announce(sources);
+  BRAID_TRY(reader.find_stored_options());
   for (std::size_t i = 0; i < sources.size(); ++i) {
     BRAID_ASSIGN(const base::Digest content, reader.read(i, std::move(sources[i])));
     request.add_content(content);

@@ -22,6 +22,8 @@
 
 namespace braid::write {
 
+class Writer;
+
 /// Tells who asked how far a load is, one thread at a time; `cancelled` if that throws. It
 /// also polls the budget, because a few bytes of a source may expand to much work. Threads: any.
 class ProgressTeller {
@@ -64,6 +66,8 @@ struct LoadTarget {
   std::function<Status()> check_open;
   /// The branch before the load.
   std::function<table::Image()> image;
+  /// Its graph has the sources whose stored options apply.
+  const Writer& writer;
   /// The digest includes the names of the files even if the rows do not depend on them.
   bool counts_file_names = false;
 };

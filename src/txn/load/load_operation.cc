@@ -506,7 +506,7 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
       read_or_report(
           std::move(sources),
           {writer.env(), image.schema(), options, crew, progress, rows, bad_rows, planned, limits,
-           memory, [&writer] { return writer.check_open(); }, [&image] { return image; }}));
+           memory, [&writer] { return writer.check_open(); }, [&image] { return image; }, writer}));
   if (!requested.empty()) {
     BRAID_ASSIGN(const LoadRequest request, unparsed_request(requested, options, progress));
     batch.request_digest = planned_digest(request);
@@ -562,7 +562,7 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
   BRAID_ASSIGN(request, read_or_report(std::move(sources),
                                        {writer.env(), image.schema(), options, crew, progress, rows,
                                         bad_rows, planned, limits, memory, transaction.go_on,
-                                        [&image] { return image; }, /*counts_file_names=*/true}));
+                                        [&image] { return image; }, writer, true}));
   LoadAttempts load(gateway, options, planned, transaction.catalog,
                     {planned.mode, writer.hash_salt(), crew, rows.emptied()}, budget, limits);
   const std::size_t parsed_rows = rows.size();

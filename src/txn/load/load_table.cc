@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/util/hash.h"
+#include "formats/input/tabular/mapping/stored_names.h"
 
 namespace braid::write {
 namespace {
@@ -89,8 +89,7 @@ Status decode_table(tabular::TableSource& table, tabular::RowMapper& mapper,
   if (window.chunks.empty()) return window.status;
   DecodedRows all;
   BRAID_ASSIGN(const bool is_parallel, mapper.prepare(*window.chunks.front(), all.warnings));
-  for (const tabular::Column& column : window.chunks.front()->columns())
-    all.header += column.name.empty() ? 0 : base::xxh3_128(column.name, 0).low;
+  all.header = tabular::header_hash(window.chunks.front()->columns());
   const std::size_t chunks_max =
       is_parallel ? std::clamp<std::size_t>(decoding.window_bytes / kUsualChunkBytes, 1,
                                             kChunksPerThread * decoding.crew.threads())

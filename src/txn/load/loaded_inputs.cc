@@ -6,10 +6,13 @@
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "storage/schema/schemaless.h"
 #include "txn/history/source_trace.h"
 #include "txn/load/refresh_load.h"
 #include "txn/load/row_numbers.h"
+#include "txn/load/source_readings.h"
 
 namespace braid::write {
 namespace {
@@ -27,9 +30,54 @@ std::set<TableId> shared_tables(const std::vector<Supplier>& inputs) {
   return tables;
 }
 
+/// The tables that a load has read at one location, for one kind of rows.
+class ReadLocation {
+ public:
+  explicit ReadLocation(const StatedInput& first)
+      : reading_(first.reading), head_(first.learned.head) {
+    reading_.options = tabular::other_options(reading_.options);
+  }
+
+  bool has(const StatedInput& table) const {
+    return table.reading.kind == reading_.kind && table.reading.location == reading_.location &&
+           tabular::other_options(table.reading.options) == reading_.options;
+  }
+  void add(const StatedInput& input) {
+    const tabular::LearnedReading& table = input.learned;
+    for (tabular::Option& each : tabular::reading_options(input.reading.options))
+      given_.insert(std::move(each));
+    // A number stays if it stands for different names.
+    if (table.head != head_) head_ = reading_.options;
+    applied_.insert(table.applied.begin(), table.applied.end());
+    needs_sections_ = needs_sections_ || table.needs_section || !table.table.options.empty();
+    tables_.push_back(table.table);
+  }
+  Reading reading() const {
+    tabular::StoredOptions stored{head_};
+    if (reading_.is_frame()) tabular::erase_option(stored.head, "extended_json");
+    if (needs_sections_) stored.tables = tables_;
+    stored.compact();
+    // The given options replace those in the source's head, and then leave it with the applied
+    // ones.
+    stored.head.insert(stored.head.end(), given_.begin(), given_.end());
+    for (const auto& [name, value] : applied_)
+      stored.head.emplace_back(tabular::kApplied, fmt::format("{}={}", name, value));
+    return {reading_.kind, reading_.location, stored.list()};
+  }
+
+ private:
+  Reading reading_;
+  SourceOptions head_;
+  std::set<tabular::Option> given_;
+  std::set<tabular::Option> applied_;
+  std::vector<tabular::TableOptions> tables_;
+  bool needs_sections_ = false;
+};
+
 GroupedInputs groups_of(const PlannedRows& load, const std::string& source) {
   GroupedInputs grouped;
   std::map<std::vector<std::string_view>, std::size_t> numbers;
+  std::map<std::size_t, std::vector<ReadLocation>> locations;
   for (std::size_t file = 0; file < load.places.size(); ++file) {
     const InputPlace& place = load.places[file];
     const Reading& reading = place.stated.reading;
@@ -45,9 +93,15 @@ GroupedInputs groups_of(const PlannedRows& load, const std::string& source) {
     Supplier& input = grouped.inputs[number->second];
     input.is_terminated = place.is_terminated.value_or(false) && (is_new || input.is_terminated);
     if (is_new) input.source.header = place.header;
-    if (std::ranges::count(input.source.readings, reading) == 0)
-      input.source.readings.push_back(reading);
+    std::vector<ReadLocation>& own = locations[number->second];
+    const auto found =
+        std::ranges::find_if(own, [&](const ReadLocation& each) { return each.has(place.stated); });
+    (found == own.end() ? own.emplace_back(place.stated) : *found).add(place.stated);
     if (place.is_in_set || !load.tables.contains(file)) input.source.has_one_type = false;
+  }
+  for (const auto& [number, own] : locations) {
+    for (const ReadLocation& each : own)
+      grouped.inputs[number].source.readings.push_back(each.reading());
   }
   return grouped;
 }
@@ -140,9 +194,13 @@ Status LoadedInputs::record(commit::MutationBatch& batch) {
   if (names.empty()) grouped_.inputs.clear();
   trace.inputs = grouped_.inputs;
   batch.context.trace_id = history::source_trace(trace.encode(), names);
-  if (batch.context.trace_id->size() <= commit::kBatchTextBytesMax) return Unit{};
-  long_trace_ = *std::exchange(batch.context.trace_id, history::source_trace({}, names));
-  if (long_trace_.size() <= table::MarkCollector::kBytesMax) return Unit{};
+  const bool is_long = batch.context.trace_id->size() > commit::kBatchTextBytesMax;
+  const bool is_first_with_options =
+      std::ranges::any_of(grouped_.inputs, has_stored_options, &Supplier::source) &&
+      !load_.places.front().stated.finds_options;
+  if (is_long || is_first_with_options) marked_trace_ = *batch.context.trace_id;
+  if (is_long) batch.context.trace_id = history::source_trace({}, names);
+  if (marked_trace_.size() <= table::MarkCollector::kBytesMax) return Unit{};
   return Error(ErrorCode::resource_limit, "the load has too many sources")
       .with("limit", table::MarkCollector::kBytesMax)
       .with("remedy", "name the directory of the files, or a pattern in quotes");
@@ -162,8 +220,8 @@ Result<std::vector<table::Mark>> LoadedInputs::marks() const {
     if (count > before) blocks.push_back(block);
   }
   std::vector<table::Mark> marks;
-  if (!long_trace_.empty())
-    marks.push_back({.kind = table::MarkKind::kSupplied, .detail = long_trace_});
+  if (!marked_trace_.empty())
+    marks.push_back({.kind = table::MarkKind::kSupplied, .detail = marked_trace_});
   if (count > kRowsMax || grouped_.inputs.size() >= UINT8_MAX) return marks;
   std::map<TableId, std::vector<std::pair<std::uint64_t, std::uint8_t>>> numbers;
   table::RowWrite row;

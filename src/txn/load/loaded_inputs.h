@@ -34,7 +34,8 @@ class LoadedInputs {
   /// Lists the inputs in the batch, unless the load is a refresh. Call it once they are read.
   Status record(commit::MutationBatch& batch);
   /// If several inputs have rows of one kind, the marks that give each row the number of its input,
-  /// from 1. A large load gets none. Another mark has the inputs if the batch cannot hold them.
+  /// from 1. A large load gets none. Another mark has the inputs if the batch cannot hold them,
+  /// or if they are the first with reading options (source_readings.h).
   /// Call it once the rows have their ids.
   Result<std::vector<table::Mark>> marks() const;
 
@@ -42,7 +43,7 @@ class LoadedInputs {
   const PlannedRows& load_;
   std::uint64_t salt_;
   GroupedInputs grouped_;
-  std::string long_trace_;
+  std::string marked_trace_;
 };
 
 /// Empty if the row has no valid key, which its builder reports.

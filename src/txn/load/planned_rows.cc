@@ -4,11 +4,13 @@
 #include <algorithm>
 
 #include "formats/input/tabular/row_ids.h"
+#include "txn/load/source_readings.h"
 
 namespace braid::write {
 
 Status PlannedRows::follow(const schema::Schema& schema) {
   BRAID_ASSIGN(plan, schema::with_plan(schema::plan_of(schema), given));
+  add_read_spellings(*this);
   has_bindings = !schema::Bindings(schema, plan).empty();
   return Unit{};
 }

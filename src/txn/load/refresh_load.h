@@ -59,6 +59,8 @@ class RefreshLoad {
   // For the load.
 
   const table::Image& target() const { return target_; }
+  const Suppliers& sources() const { return state_.suppliers; }
+  const std::string& stated_source() const { return settings_.source; }
   /// Call it once the inputs are read. It refuses an input that may replace a source of another
   /// name with `bad_request` {reason, source}.
   Status choose_sources(const PlannedRows& load);

@@ -36,27 +36,6 @@ std::string frame_name(const InputOrigin& origin) {
   return std::string(is_nameless && !type.empty() ? type : name);
 }
 
-/// Whether the later option takes the place of the earlier one.
-bool replaces_option(const SourceOptions::value_type& later,
-                     const SourceOptions::value_type& earlier) {
-  const auto matter_of = [](std::string_view name) -> std::string_view {
-    if (name == "no_header") return "header";
-    return name == "table_name" ? "type" : name;
-  };
-  const auto& [name, value] = later;
-  if (matter_of(name) != matter_of(earlier.first)) return false;
-  if (name == "skip_column" || name == "null") return value == earlier.second;
-  if (name != "rename" && name != "reference") return true;
-  const auto halves = [](std::string_view text) {
-    const std::size_t equals = std::min(text.rfind('='), text.size());
-    return std::pair(text.substr(0, equals), text.substr(equals));
-  };
-  const auto [column, target] = halves(value);
-  const auto [earlier_column, earlier_target] = halves(earlier.second);
-  return column == earlier_column ||
-         (name == "rename" && !target.empty() && target == earlier_target);
-}
-
 bool is_same_place(const Reading& one, const Reading& other) {
   return one.is_frame() == other.is_frame() && one.location == other.location &&
          option_in(one.options, "table") == option_in(other.options, "table");
@@ -64,6 +43,34 @@ bool is_same_place(const Reading& one, const Reading& other) {
 
 bool have_common_member(const std::set<std::string>& one, const std::set<std::string>& other) {
   return std::ranges::any_of(one, [&](const std::string& each) { return other.contains(each); });
+}
+
+/// The readings of the source that the input continues.
+std::vector<tabular::StoredOptions> earlier_options(const Source& source, const Reading& input) {
+  const auto is_here = [&](const Reading& each) { return is_same_place(each, input); };
+  const bool has_moved = std::ranges::none_of(source.readings, is_here);
+  std::vector<tabular::StoredOptions> found;
+  for (const Reading& each : source.readings) {
+    if (has_moved ? each.is_frame() == input.is_frame() : is_here(each))
+      found.push_back(tabular::StoredOptions::of(each.options));
+  }
+  return found;
+}
+
+/// What the source stores after it was read as the input says.
+SourceOptions updated_options(const Source& source, const Reading& input) {
+  tabular::StoredOptions stored = options_of(source, input);
+  tabular::StoredOptions loaded = tabular::StoredOptions::of(input.options);
+  SourceOptions read = tabular::overlaid(tabular::reading_options(stored.head),
+                                         tabular::reading_options(loaded.head));
+  std::erase_if(read, [&](const tabular::Option& each) {
+    const tabular::Option applied(tabular::kApplied, each.first + '=' + each.second);
+    return each.first == tabular::kApplied || std::ranges::count(loaded.head, applied) > 0;
+  });
+  stored.head = row_options_for(source, input);
+  stored.head.insert(stored.head.end(), read.begin(), read.end());
+  if (!loaded.tables.empty()) stored.tables = std::move(loaded.tables);
+  return stored.list();
 }
 
 std::string unused_name(const Suppliers& all, const Source& input) {
@@ -107,24 +114,20 @@ Reading reading_at(const std::string& path, const std::string& directory,
 }
 
 StatedInput stated_input(const LoadSource& input, const std::string& folder) {
-  const InputOptions options = input.options != nullptr ? *input.options : InputOptions();
-  InputOrigin origin = options.origin.value_or(InputOrigin());
-  if (origin.name.empty()) origin.name = input.name;
-  if (!options.origin && !options.type.empty()) origin.options.emplace_back("type", options.type);
-  if (!options.origin && !options.table.empty())
-    origin.options.emplace_back("table", options.table);
-  // A client that gives its directory also says which inputs are files.
-  if (origin.location.empty() && (!options.origin || options.directory.empty()) &&
-      !is_frame_name(origin.name))
-    origin.location = origin.name;
+  return stated_input(tabular::origin_of(input),
+                      input.options != nullptr ? input.options->directory : "", folder);
+}
+
+StatedInput stated_input(InputOrigin origin, const std::string& directory,
+                         const std::string& folder) {
   StatedInput stated{origin.source};
   if (origin.location.empty()) {
     stated.reading = {Reading::Kind::kFrame, frame_name(origin)};
     // Python chooses it anew for each frame.
-    std::erase_if(origin.options, [](const auto& each) { return each.first == "extended_json"; });
+    tabular::erase_option(origin.options, "extended_json");
   } else {
-    stated.reading = reading_at(origin.location, options.directory, folder);
-    stated.file = reading_at(origin.name, options.directory, folder).location;
+    stated.reading = reading_at(origin.location, directory, folder);
+    stated.file = reading_at(origin.name, directory, folder).location;
   }
   stated.reading.options = std::move(origin.options);
   return stated;
@@ -140,32 +143,31 @@ bool is_inside(std::string_view file, std::string_view directory) {
   return file.starts_with(directory) && file.substr(directory.size()).starts_with('/');
 }
 
-std::string_view option_in(const SourceOptions& options, std::string_view name) {
-  std::string_view last;
-  for (const auto& [own, value] : options) {
-    if (own == name) last = value;
+tabular::StoredOptions options_of(const Source& source, const Reading& input) {
+  std::vector<tabular::StoredOptions> found = earlier_options(source, input);
+  const auto are_alike = [&] {
+    return std::ranges::all_of(found, [&](const auto& each) { return each.head == found[0].head; });
+  };
+  // A file that is read in several ways has options for each.
+  if (!are_alike()) {
+    std::erase_if(found, [&](const tabular::StoredOptions& each) {
+      return !std::ranges::is_permutation(tabular::other_options(each.head),
+                                          tabular::other_options(input.options));
+    });
   }
-  return last;
+  if (found.empty() || !are_alike()) return {};
+  tabular::StoredOptions all{found.front().head};
+  for (const tabular::StoredOptions& each : found)
+    all.tables.insert(all.tables.end(), each.tables.begin(), each.tables.end());
+  if (found.size() > 1) all.compact();
+  return all;
 }
 
-SourceOptions options_for(const Source& source, const Reading& input) {
-  std::vector<Reading> stored = source.readings;
-  const auto is_elsewhere = [&](const Reading& each) { return !is_same_place(each, input); };
-  const bool has_moved = std::ranges::all_of(stored, is_elsewhere);
-  std::erase_if(stored, [&](const Reading& each) {
-    return has_moved ? each.is_frame() != input.is_frame() : is_elsewhere(each);
-  });
-  SourceOptions options;
-  // A file that is read in several ways has no options of its own.
-  if (!stored.empty() && std::ranges::all_of(stored, [&](const Reading& each) {
-        return each.options == stored.front().options;
-      }))
-    options = stored.front().options;
-  std::erase_if(options, [&](const auto& earlier) {
-    return std::ranges::any_of(input.options,
-                               [&](const auto& later) { return replaces_option(later, earlier); });
-  });
-  options.insert(options.end(), input.options.begin(), input.options.end());
+SourceOptions row_options_for(const Source& source, const Reading& input) {
+  SourceOptions options = tabular::overlaid(tabular::other_options(options_of(source, input).head),
+                                            tabular::other_options(input.options));
+  const bool has_moved = std::ranges::none_of(
+      source.readings, [&](const Reading& each) { return is_same_place(each, input); });
   // The new name of a file must not give its rows another type.
   if (has_moved && source.has_one_type && source.types.size() == 1 &&
       option_in(options, "type").empty() && option_in(options, "table_name").empty())
@@ -234,7 +236,7 @@ void update_source(Suppliers& all, std::uint64_t id, const Source& input, bool i
   std::vector<Reading> readings;
   for (Reading reading : input.readings) {
     if (reading.is_frame() && !input.name.empty()) reading.location = input.name;
-    reading.options = options_for(source, reading);
+    reading.options = updated_options(source, reading);
     if (std::ranges::count(readings, reading) == 0) readings.push_back(std::move(reading));
   }
   const auto is_among = [](const std::vector<Reading>& list) {

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "braid/load_types.h"
+#include "formats/input/tabular/stored_options.h"
 #include "txn/load/suppliers.h"
 
 namespace braid::write {
@@ -23,10 +24,16 @@ struct StatedInput {
   Reading reading = {};
   /// The location of the file itself, which may be one of those at `reading.location`.
   std::string file = {};
+  /// What the source stores about one table of the input, once that is read.
+  tabular::LearnedReading learned = {};
+  /// BranchSources::is_marked.
+  bool finds_options = false;
 };
 
 /// `folder` holds the graph. It is empty unless the graph is a directory.
 StatedInput stated_input(const LoadSource& input, const std::string& folder);
+StatedInput stated_input(InputOrigin origin, const std::string& directory,
+                         const std::string& folder);
 /// `directory` is where a relative path begins. It may be empty.
 Reading reading_at(const std::string& path, const std::string& directory,
                    const std::string& folder);
@@ -34,10 +41,12 @@ Reading reading_at(const std::string& path, const std::string& directory,
 std::string path_of(const Reading& reading, const std::string& folder);
 bool is_inside(std::string_view file, std::string_view directory);
 
-/// The result is empty if there is no such option.
-std::string_view option_in(const SourceOptions& options, std::string_view name);
-/// The options of the input, and those of the source that they do not replace.
-SourceOptions options_for(const Source& source, const Reading& input);
+using tabular::option_in;
+/// The stored options for an input of the source. They are empty if they are not clear.
+tabular::StoredOptions options_of(const Source& source, const Reading& input);
+/// The options of the input that say what its rows are, and those of the source that they do not
+/// replace.
+SourceOptions row_options_for(const Source& source, const Reading& input);
 
 /// The name of a source of an earlier release follows from its id.
 std::string name_of(std::uint64_t id, const Supplier& supplier);

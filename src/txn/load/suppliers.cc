@@ -8,6 +8,7 @@
 #include "base/env/name_tree.h"
 #include "base/util/ascii.h"
 #include "base/util/coding.h"
+#include "formats/input/tabular/stored_options.h"
 #include "storage/table/marks.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/source_trace.h"
@@ -134,12 +135,8 @@ bool has_equal_claims(const SupplierIds* one, const SupplierIds* other) {
 
 }  // namespace
 
-bool is_frame_name(std::string_view path) {
-  return without_leading_dots(path).find_first_of("/.") == std::string_view::npos;
-}
-
 std::string whole_path(const std::string& directory, const std::string& name) {
-  if (directory.empty() || is_frame_name(name)) return name;
+  if (directory.empty() || tabular::is_frame_name(name)) return name;
   return env::normal_path(name.starts_with('/') ? name : directory + '/' + name);
 }
 

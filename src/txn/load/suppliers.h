@@ -45,12 +45,10 @@ struct InputName {
   friend auto operator<=>(const InputName&, const InputName&) = default;
 };
 
-/// The name of a frame has no folder and no suffix. Different tables often share it.
-bool is_frame_name(std::string_view path);
 /// The path of a file from the root, if `directory` is not empty. Other names stay as they are.
 std::string whole_path(const std::string& directory, const std::string& name);
 
-/// InputOrigin::options.
+/// As tabular::StoredOptions::list() gives them.
 using SourceOptions = std::vector<std::pair<std::string, std::string>>;
 
 /// One input of a source, and how it is read.

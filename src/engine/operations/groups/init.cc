@@ -144,8 +144,9 @@ Value::Object with_location(const Arguments& arguments, const Value::Object& mem
 Status run_inferred(Call& call, const Creator& create) {
   const Arguments& arguments = call.arguments();
   BRAID_ASSIGN(const std::vector<InputFile> inputs, input_files(call, kInferred));
-  BRAID_ASSIGN(const Inference inference,
-               Inference::of_files(call, inputs, arguments.has(kWithoutSchema)));
+  BRAID_ASSIGN(
+      const Inference inference,
+      Inference::of_files(call, inputs, arguments.has(kWithoutSchema), {.is_for_load = true}));
   BRAID_ASSIGN(const Value::Object receipt, create.loaded(inference));
   Value::Object object = with_location(arguments, receipt);
   if (wants_json(arguments)) append_field(object, "schema", inference.proposal().schema);

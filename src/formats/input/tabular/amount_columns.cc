@@ -123,7 +123,7 @@ std::unique_ptr<TableSource> with_amount_spelling(
     AmountColumns found = find_amount_columns(first);
     if (found.empty()) return {};
     for (auto& [name, votes] : found) {
-      const auto planned = spellings.find(match_key(name));
+      const auto planned = spellings.find(column_key(name));
       if (planned != spellings.end() && planned->second.size() == 1)
         votes.planned_mark = planned->second.front();
     }

@@ -123,6 +123,7 @@ class PlannedEncoding {
     const std::size_t cut_bytes = in_.ended() ? 0 : 3;
     const bool is_utf8 = base::utf8_end(text) + cut_bytes >= text.size() &&
                          !std::ranges::all_of(text, base::is_ascii_byte);
+    if (file_.is_utf8 != nullptr) *file_.is_utf8 = is_utf8;
     decided_ = std::move(in_).into_source();
     if (!is_utf8) {
       BRAID_ASSIGN(decided_, transcoded(decided_, file_.planned, file_));
@@ -257,6 +258,8 @@ Result<DecodedText> decoded(load::ByteSource source, const TextFile& file) {
   BRAID_TRY(in.fill(kHeadBytes));
   const std::string_view head = in.text().substr(0, kHeadBytes);
   std::string encoding = marked_encoding(head);
+  if (file.is_utf8 != nullptr && !file.planned.empty() && !encoding.empty())
+    *file.is_utf8 = names_utf8(encoding);
   if (encoding.empty()) encoding = file.stated;
   if (encoding.empty()) encoding = declared_xml_encoding(head);
   const bool is_wide_plan = base::lower_case(file.planned).starts_with("utf");

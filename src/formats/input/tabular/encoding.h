@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,13 +15,15 @@ namespace braid::tabular {
 
 struct TextFile {
   std::string name;
-  /// The encoding that an option states, and the one in the plan. Either may be empty.
+  /// The encoding that an option states, and the stored one. Either may be empty.
   std::string stated = {};
   std::string planned = {};
   /// Whether the caller has an option for the encoding, which an error can then name.
   bool has_option = false;
   /// Whether the format allows a NUL in the first line.
   bool allows_nul = false;
+  /// If set, it is told whether the text is UTF-8 instead of the stored encoding.
+  std::optional<bool>* is_utf8 = nullptr;
 };
 
 struct DecodedText {
@@ -30,7 +33,7 @@ struct DecodedText {
 };
 
 /// Converts from the first of these encodings: that of a byte order mark, the stated one, that of
-/// an XML declaration, and the planned one if the text is not UTF-8. Other bytes pass unchecked.
+/// an XML declaration, and the stored one if the text is not UTF-8. Other bytes pass unchecked.
 /// Errors: `bad_request` for an unknown encoding. The source fails with `parse_error` {file, line,
 /// byte} at bytes that are not valid in the encoding.
 Result<DecodedText> decoded(load::ByteSource source, const TextFile& file);

@@ -120,7 +120,11 @@ Result<std::string> first_marks(Lookahead& head) {
 }
 
 TextFile text_file_of(const Input& input) {
-  return {input.name, input.options.csv.encoding, input.planned.csv.encoding, input.has_options};
+  return {.name = input.name,
+          .stated = input.options.csv.encoding,
+          .planned = input.planned.csv.encoding,
+          .has_option = input.has_options,
+          .is_utf8 = input.found == nullptr ? nullptr : &input.found->is_utf8};
 }
 
 Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
@@ -237,7 +241,7 @@ Result<OpenedInput> open_planned_json(Input input, load::Warnings& warnings) {
   return opened;
 }
 
-/// Only the CSV reader compares the plan with the file, so the others get it as options.
+/// Only the CSV reader compares the stored options with the file, so the others get them as given.
 void adopt_planned(InputFormat format, Input& input) {
   const Reading& planned = input.planned;
   CsvOptions& csv = input.options.csv;
@@ -283,8 +287,10 @@ Result<Input> input_of(LoadSource source) {
     BRAID_TRY(sqlite::check_journals(env::real_env().files, source.path));
   std::optional<load::Compression> compression = load::compression_by_magic(head.text());
   if (!compression) compression = load::compression_of(source.name);
+  InputOrigin origin = origin_of(source);
   Input input{.name = std::move(source.name), .bytes = std::move(head).into_source()};
   if (source.options) input.options = *source.options;
+  input.options.origin = std::move(origin);
   input.has_options = static_cast<bool>(source.options);
   if (compression) {
     input.bytes = load::decompressed(*compression, input.name, std::move(input.bytes));
@@ -454,8 +460,11 @@ Status InputOpener::for_each_table(Input input, load::Warnings& warnings,
   const InputPlan* const plans = input.plans;
   const auto spellings = input.planned.spellings;
   const auto deliver = [&](InputTable each) {
-    each.table = with_amount_spelling(exported_.read(std::move(each.table), each.name, settings),
-                                      options.values, spellings);
+    Input own{.name = each.name, .bytes = {}, .options = options};
+    const bool has_own = each.info != nullptr && plans != nullptr && plans->add_reading(own);
+    each.table =
+        with_amount_spelling(exported_.read(std::move(each.table), each.name, settings),
+                             own.options.values, has_own ? own.planned.spellings : spellings);
     if (each.table != nullptr) each.table = with_row_ids(std::move(each.table), each.name, options);
     if (each.table != nullptr) {
       each.table = option_use_.watch(std::move(each.table), each.name, options, plans);

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -19,6 +20,7 @@
 #include "formats/input/jsonl_reader.h"
 #include "formats/input/tabular/csv/series.h"
 #include "formats/input/tabular/exported_tables.h"
+#include "formats/input/tabular/mapping/stored_reading.h"
 #include "formats/input/tabular/option_use.h"
 #include "formats/input/tabular/table_set.h"
 #include "formats/input/tabular/table_source.h"
@@ -29,7 +31,7 @@ namespace braid::tabular {
 
 struct InputPlan;
 
-/// How an earlier file of a table was read. Unlike an option, it yields to what this file shows,
+/// The stored options of a table. Unlike a given option, they yield to what the file proves,
 /// because a later copy may have been saved by another program.
 struct Reading {
   bool is_csv = false;
@@ -38,18 +40,35 @@ struct Reading {
   std::vector<std::string> header = {};
   std::string json_rows = {};
   char decimal_mark = 0;
-  /// The argument of `spelling`, by the match key of the column.
+  /// The decimal mark or date order of columns, by their column_key().
   std::map<std::string, std::string> spellings = {};
-  /// The same for `unit`.
-  std::map<std::string, std::string> units = {};
-  /// Set if ValueOptions::date_order comes from the plan.
+  /// Set if ValueOptions::date_order is a stored option.
   DateOrder date_order = DateOrder::kDetect;
-  /// The files of the type have different decimal marks, and the plan does not know this one.
+  /// The files of the type have different decimal marks, and that of this one is not known.
   bool has_both_marks = false;
+  /// The delimiters of the files that had these spellings. It is empty if they are not known.
+  std::string delimiters = {};
+  /// CsvOptions::has_header is false because of a stored option.
+  bool assumes_no_header = false;
   /// As InputOptions::rename, which gets them only after the table is open.
   std::vector<std::pair<std::string, std::string>> rename = {};
   /// The columns that the plan gives a type.
   std::vector<std::string> typed_columns = {};
+  /// What the members above were taken from.
+  StoredReading stored = {};
+};
+
+/// What a file has shown while it was read.
+struct Findings {
+  bool is_csv = false;
+  CsvOptions csv = {};
+  std::vector<std::string> header = {};
+  /// Set if there is a stored encoding, once the text shows whether that applies.
+  std::optional<bool> is_utf8 = {};
+  /// Pairs of a column and its decimal mark or date order.
+  OptionList spellings = {};
+  /// "decimal_mark" and "date_order", if the stored ones do not hold for this file.
+  std::set<std::string> outdated = {};
 };
 
 struct Input {
@@ -77,11 +96,11 @@ struct Input {
   std::optional<bool> is_schemaless = {};
   /// The `load` declaration that the table follows. Only RowMapper sets it.
   const schema::NamedDeclaration* plan = nullptr;
-  /// InputPlan::add_reading() sets these two. Null if the graph has no plan.
+  /// InputPlan::add_reading() sets these two. Null if the graph has no plan and no sources.
   const InputPlan* plans = nullptr;
   Reading planned = {};
-  /// If set, the CSV reader gives it the layout that it has used.
-  Reading* found = nullptr;
+  /// If set, the readers fill it in.
+  Findings* found = nullptr;
   /// Whether a node with this id exists outside this graph file. The caller answers for the stored
   /// nodes, and InputOpener adds those of the other graph files. `is_unlabelled`: this file has
   /// nodes, and none has a label.

@@ -134,7 +134,7 @@ class OptionUse::WatchedRecords {
   bool has_records_ = false;
 };
 
-std::vector<OptionUse::Option> OptionUse::column_options(const InputOptions& options) {
+std::vector<Option> OptionUse::column_options(const InputOptions& options) {
   std::vector<Option> all;
   all.reserve(options.rename.size() + options.skip.size());
   for (const auto& [name, target] : options.rename) all.emplace_back("<rename>"_refs, name);
@@ -154,6 +154,13 @@ std::unique_ptr<TableSource> OptionUse::watch(std::unique_ptr<TableSource> table
   }
   std::vector<Option> all = column_options(options);
   if (all.empty()) return table;
+  // Inference passes the stored options on, and this copy of the table may lack their columns.
+  const StoredReading stored =
+      plans == nullptr ? StoredReading() : plans->stored_for(file, options);
+  InputOptions earlier;
+  for (const auto& each : without_replaced(stored.table.options, stored.confirmed))
+    apply_option(each, earlier);
+  for (const Option& option : column_options(earlier)) uses_[option].is_used = true;
   return std::make_unique<WatchedTable>(std::move(table), file, std::move(all), *this);
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "formats/input/jsonl_reader.h"
+#include "formats/input/tabular/stored_options.h"
 #include "formats/input/tabular/table_source.h"
 
 namespace braid::tabular {
@@ -34,8 +35,6 @@ class OptionUse {
  private:
   class WatchedTable;
   class WatchedRecords;
-  /// An option as a reference, and its column or type.
-  using Option = std::pair<std::string, std::string>;
   struct Use {
     bool is_used = false;
     /// The error of the first input to which the option did not apply.
@@ -44,6 +43,7 @@ class OptionUse {
 
   static std::vector<Option> column_options(const InputOptions& options);
 
+  /// By the option as a reference, and its column or type.
   std::map<Option, Use> uses_;
 };
 

@@ -16,7 +16,9 @@
 #include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
+#include "formats/input/tabular/mapping/stored_names.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
+#include "formats/input/tabular/sqlite/journals.h"
 #include "storage/schema/load_declaration.h"
 
 namespace braid::tabular {
@@ -38,16 +40,22 @@ bool are_exported_from(const Columns& columns, const schema::RecordType& type,
   });
 }
 
-/// Whether the plan shows that its files do not begin with the column `id` of an export.
-bool has_other_sources(const schema::NamedDeclaration& plan) {
-  bool is_shown = false;
-  for (const auto& [word, arguments] : plan.clauses) {
+/// Whether the plan and the stored options show that the files of a type do not begin with the
+/// column `id` of an export. `plan` may be null.
+bool has_other_sources(const schema::NamedDeclaration* plan, const StoredReading& stored) {
+  bool is_shown = plan == nullptr;
+  for (const auto& [name, value] : stored.table.options) {
+    if (stored.head || value == "id" || value.starts_with("id=")) return false;
+    is_shown = is_shown || name == "no_header" || name == "columns" ||
+               (name == "delimiter" && value != ",");
+  }
+  for (std::size_t i = 0; plan != nullptr && i < plan->clauses.size(); ++i) {
+    const auto& [word, arguments] = plan->clauses[i];
     const std::string first = arguments.empty() ? "" : arguments.front();
     if (first == "id") return false;
     // Inference makes a property of a node's `id`.
-    is_shown = is_shown || word == "match" || word == "no_header" || word == "columns" ||
-               (word == "inferred" && !plan.is_edge) || (word == "from" && first != "src") ||
-               (word == "delimiter" && first != ",");
+    is_shown = is_shown || word == "match" || (word == "inferred" && !plan->is_edge) ||
+               (word == "from" && first != "src");
   }
   return is_shown;
 }
@@ -63,8 +71,8 @@ TableOrigin origin_of_table(const Columns& columns, const std::string& file,
   const auto compare = [&](const schema::RecordType& type, const schema::EdgeType* edge) {
     if (!are_exported_from(columns, type, edge)) return;
     const auto* const own = schema::find_plan(plan.declarations, edge != nullptr, type.name);
-    const bool is_certain = type.is_schemaless || columns.front().name != "id" || own == nullptr ||
-                            has_other_sources(*own);
+    const bool is_certain = type.is_schemaless || columns.front().name != "id" ||
+                            has_other_sources(own, plan.stored_for(file, options));
     origin = is_certain ? TableOrigin::kExport : TableOrigin::kSourceOrExport;
   };
   const schema::Schema& graph = *plan.graph;
@@ -125,8 +133,14 @@ Status choose_reading(Input& input, const InputPlan& plan) {
   const TableOrigin origin = origin_of_table(columns, input.name, input.options, plan);
   input.has_apostrophes =
       origin != TableOrigin::kSource && head.text().starts_with(base::kByteOrderMark);
+  BRAID_TRY(head.fill(sqlite::kMagic.size()));
+  const bool is_set =
+      head.text().starts_with("PK\x03\x04") || head.text().starts_with(sqlite::kMagic);
   input.bytes = std::move(head).into_source();
-  if (origin == TableOrigin::kExport) {
+  if (is_set) {  // each of its tables has its own options
+    input.plans = plan.declarations.empty() && plan.sources == nullptr ? nullptr : &plan;
+  } else if (origin == TableOrigin::kExport) {
+    plan.add_reading(input, /*is_export=*/true);
     // Every row of an export is data, and its quotes enclose values.
     if (!input.options.csv.has_quotes) input.options.csv.has_quotes = true;
     if (input.options.total_row == RowChoice::kDetect) input.options.total_row = RowChoice::kKeep;
@@ -146,6 +160,10 @@ struct RowMapper::State {
   bool is_schemaless = false;
   InputPlan plan;
   Input planned;
+  /// The current table as it was opened, and what it has shown.
+  Input opened;
+  Findings found;
+  ReadColumns read;
 };
 
 RowMapper::RowMapper(const schema::Schema& schema, IdPrefixTest has_ids, schema::NamedList plan,
@@ -160,10 +178,16 @@ RowMapper::RowMapper(const schema::Schema& schema, IdPrefixTest has_ids, schema:
 
 RowMapper::~RowMapper() = default;
 
+void RowMapper::use_sources(std::shared_ptr<const KnownSources> sources) {
+  state_->plan.sources = std::move(sources);
+}
+
 Status RowMapper::begin(Input& input) {
   state_->file = input.name;
   // The tables of a set come here again, when the input is already open.
   if (input.bytes && !input.is_schemaless.has_value()) {
+    state_->found = {};
+    input.found = &state_->found;
     BRAID_TRY(choose_reading(input, state_->plan));
   } else {
     state_->plan.add_reading(input);
@@ -173,6 +197,8 @@ Status RowMapper::begin(Input& input) {
                      .bytes = {},
                      .options = input.options,
                      .memory_bytes = input.memory_bytes};
+  state_->opened = {
+      .name = input.name, .bytes = {}, .options = input.options, .planned = input.planned};
   const Status begun = state_->mapper->begin(input);
   return begun ? begun : naming_file(begun.error(), state_->file);
 }
@@ -187,7 +213,18 @@ Result<bool> RowMapper::prepare(Chunk& first, load::Warnings& warnings) {
   input.plan = *plan;
   const Status keyed = state_->plan.drop_composite_id(input.name, first, input.options);
   if (!keyed) return naming_file(keyed.error(), input.name);
-  if (input.plan != nullptr || had_id) BRAID_TRY(state_->mapper->begin(input));
+  const StoredReading& stored = state_->opened.planned.stored;
+  state_->read = {first.columns(), first.is_json()};
+  if (const schema::RecordType* const type = state_->plan.type_of(input.name, input.options)) {
+    load::Warnings repeated_later;
+    const Result<TableHeader> header = TableHeader::of(first, input.options, repeated_later);
+    auto names = header ? signed_columns(stored, first.columns(), *header, *type)
+                        : std::vector<std::string>();
+    if (!names) return naming_file(names.error(), input.name);
+    state_->read.with_signs = *std::move(names);
+  }
+  if (input.plan != nullptr || had_id || !stored.table.options.empty())
+    BRAID_TRY(state_->mapper->begin(input));
   const Result<bool> is_parallel = state_->mapper->prepare(first, warnings);
   if (is_parallel) return *is_parallel;
   Error error = naming_file(is_parallel.error(), state_->file);
@@ -200,6 +237,12 @@ Result<bool> RowMapper::prepare(Chunk& first, load::Warnings& warnings) {
 Status RowMapper::map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) {
   const Status mapped = state_->mapper->map(chunk, out, warnings);
   return mapped ? mapped : naming_file(mapped.error(), state_->file);
+}
+
+LearnedReading RowMapper::finish(load::Warnings& warnings) {
+  // The tables of a file share its encoding.
+  const Findings found = std::exchange(state_->found, {.is_utf8 = state_->found.is_utf8});
+  return learn_reading(state_->opened, found, std::exchange(state_->read, {}), warnings);
 }
 
 bool RowMapper::has_implied_label() const { return state_->mapper->has_implied_label(); }

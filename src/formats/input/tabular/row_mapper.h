@@ -12,6 +12,7 @@
 
 #include "formats/input/load_row.h"
 #include "formats/input/tabular/bad_node.h"
+#include "formats/input/tabular/learned_reading.h"
 #include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/open_input.h"
 #include "storage/schema/load_declaration.h"
@@ -49,11 +50,11 @@ struct KnownValues {
       sample = {};
 };
 
-/// Whether the table is an export of the graph. The plan's reading and names are for the
-/// source files, which may have other names for the columns or write 1.500 for 1500.
+/// Whether the table is an export of the graph. The stored options and the plan's names are for
+/// the source files, which may have other names for the columns or write 1.500 for 1500.
 bool is_exported_table(const Columns& columns, const std::string& file, const InputOptions& options,
                        const InputPlan& plan);
-/// Calls InputPlan::add_reading() unless the input is such a table in CSV, and sets
+/// Calls InputPlan::add_reading() unless the input is a workbook or a database, and sets
 /// Input::has_apostrophes. Call it before the input is opened.
 Status choose_reading(Input& input, const InputPlan& plan);
 
@@ -65,6 +66,8 @@ class RowMapper {
                      schema::NamedList plan = {}, KnownValues known = {});
   ~RowMapper();
 
+  /// Call it before the first input. `sources` may be null.
+  void use_sources(std::shared_ptr<const KnownSources> sources);
   /// Call it before the input is opened; it sets Input::known_columns.
   Status begin(Input& input);
   /// Call it with the first chunk of an input. Returns whether the chunks may be mapped on several
@@ -72,6 +75,8 @@ class RowMapper {
   Result<bool> prepare(Chunk& first, load::Warnings& warnings);
   /// An error concerns the whole input, such as a column that matches no property.
   Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings);
+  /// Call it once after each table, and after records. `warnings` has those of the reader.
+  LearnedReading finish(load::Warnings& warnings);
   /// After prepare(): the name of the input, its plan, and its options with those of the plan.
   const Input& planned() const;
   /// After prepare(): whether the rows are schemaless nodes with ids, labelled by --type or the

@@ -230,8 +230,8 @@ class CsvSource final : public TableSource {
           .with("remedy", "remove the line, and pass <decimal_mark> and <date_order>"_refs);
     }
     if (!file_.has_attributes())
-      detect_spelling(rows, layout.dialect, input_, file_.columns, warnings_);
-    if (input_.found != nullptr) *input_.found = found_reading(layout, file_.edge_list.has_value());
+      BRAID_TRY(detect_spelling(rows, layout.dialect, input_, file_.columns, warnings_));
+    if (input_.found != nullptr) note_layout(layout, file_.edge_list.has_value(), *input_.found);
     if (layout.is_continuation) {
       series->file = input_.name;
     } else if (!layout.header.empty()) {
@@ -367,12 +367,18 @@ class CsvSource final : public TableSource {
     return Sample{text.substr(0, end + (base::ends_line(text, end) ? 1 : 2)), line_, false};
   }
 
-  /// Returns true if the next line is the header of the plan.
+  /// Returns true if the next line is the header of the earlier files.
   Result<bool> follow_plan() {
     if (input_.plans == nullptr) return false;
     CsvOptions& options = input_.options.csv;
     const CsvOptions& planned = input_.planned.csv;
     BRAID_ASSIGN(const Sample sample, read_sample());
+    if (input_.planned.assumes_no_header && begins_with_names(sample, input_)) {
+      options.has_header = true;
+      options.columns.clear();
+      adopt_dialect(sample.text, input_.planned, options);
+      return true;
+    }
     const std::optional<PlannedHeader> header = find_planned_header(sample, input_);
     std::size_t offset = header ? header->offset : 0;
     if (input_.planned.header.empty() && planned.skip_lines && !options.skip_lines) {

@@ -2,6 +2,7 @@
 #include "formats/input/tabular/csv/planned_layout.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 
@@ -96,10 +97,10 @@ void replace_planned_names(const Reading& planned, std::vector<std::string>& nam
   if (given.size() != planned.header.size()) return;
   std::map<std::string, std::set<std::size_t>> places;
   for (std::size_t at = 0; at < given.size(); ++at)
-    places[match_key(planned.header[at])].insert(at);
+    places[column_key(planned.header[at])].insert(at);
   for (std::size_t column = 0; column < names.size() && !given.empty(); ++column) {
     // A name may be empty or repeated, so the same place comes first.
-    std::set<std::size_t>& unused = places[match_key(names[column].empty() ? "#" : names[column])];
+    std::set<std::size_t>& unused = places[column_key(names[column].empty() ? "#" : names[column])];
     if (unused.empty()) continue;
     auto at = unused.lower_bound(column % given.size());
     if (at == unused.end()) at = unused.begin();
@@ -111,20 +112,35 @@ void replace_planned_names(const Reading& planned, std::vector<std::string>& nam
 load::Warning skipped_lines_warning(const Sample& sample, std::uint64_t lines,
                                     const std::string& file) {
   return {"title_rows",
-          "skipped the lines above the table of the plan, beginning with '" +
+          "skipped the lines above the table of the earlier files, beginning with '" +
               row_excerpt(first_line_of(sample.text)) + "'; pass <skip_lines "_refs +
               std::to_string(lines) + "> to accept this"_refs,
           file, sample.first_line};
 }
 
-Reading found_reading(const Layout& layout, bool is_edge_list) {
-  Reading found{.is_csv = true, .header = layout.written_names};
-  if (is_edge_list || layout.is_continuation) return found;
+bool begins_with_names(const Sample& sample, const Input& input) {
+  const char given = input.options.csv.delimiter;
+  const std::string delimiters = given != 0
+                                     ? std::string(1, given)
+                                     : input.planned.csv.delimiter + std::string(kUsualDelimiters);
+  return std::ranges::any_of(
+      std::array{input.planned.csv.columns, input.known_columns()}, [&](const auto& columns) {
+        std::set<std::string> names;
+        for (const std::string& name : columns) names.insert(match_key(name));
+        return header_delimiter(first_line_of(sample.text), delimiters, names) != 0;
+      });
+}
+
+void note_layout(const Layout& layout, bool is_edge_list, Findings& found) {
+  found.is_csv = true;
+  found.header = layout.written_names;
+  if (is_edge_list || layout.names.empty()) return;
   if (layout.names.size() > 1) found.csv.delimiter = layout.dialect.delimiter;
+  if (layout.is_continuation) return;
   found.csv.has_header = !layout.header.empty();
-  found.csv.skip_lines = static_cast<std::uint32_t>(layout.header_lines);
+  if (!layout.header.empty())
+    found.csv.skip_lines = static_cast<std::uint32_t>(layout.header_lines);
   if (layout.dialect.quoting == Quoting::kNone) found.csv.has_quotes = false;
-  return found;
 }
 
 }  // namespace braid::tabular::csv

@@ -31,7 +31,9 @@ void adopt_dialect(std::string_view text, const Reading& planned, CsvOptions& op
 void replace_planned_names(const Reading& planned, std::vector<std::string>& names);
 load::Warning skipped_lines_warning(const Sample& sample, std::uint64_t lines,
                                     const std::string& file);
-/// For Input::found. The reader of an edge list finds its layout again.
-Reading found_reading(const Layout& layout, bool is_edge_list);
+/// Whether the first line has most names of the stored `columns`, or of the type's properties.
+bool begins_with_names(const Sample& sample, const Input& input);
+/// The reader of an edge list finds its layout again.
+void note_layout(const Layout& layout, bool is_edge_list, Findings& found);
 
 }  // namespace braid::tabular::csv

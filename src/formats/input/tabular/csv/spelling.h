@@ -12,10 +12,10 @@
 
 namespace braid::tabular::csv {
 
-/// Sets what Column::values leaves open and `rows` settle, or else Input::planned. It warns if the
-/// two disagree.
-void detect_spelling(std::string_view rows, Dialect dialect, const Input& input, Columns& columns,
-                     load::Warnings& warnings);
+/// Sets what Column::values leaves open and `rows` prove, or else Input::planned.
+/// Errors: `bad_request` if the file departs from a stored option and has ambiguous values.
+Status detect_spelling(std::string_view rows, Dialect dialect, const Input& input, Columns& columns,
+                       load::Warnings& warnings);
 
 /// Begins the line that gives saved bad rows the spelling of the file that they came from.
 inline constexpr std::string_view kSpellingLinePrefix = "# braid:";

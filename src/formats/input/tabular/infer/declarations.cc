@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes what later loads must know of a survey as `load` declarations. Those that the graph has
-// only gain columns, references and what the files show of their layout.
+// only gain columns and references.
 #include <algorithm>
 #include <iterator>
 
@@ -46,53 +46,6 @@ void erase_clauses(Declaration& plan, std::string_view word,
   });
 }
 
-/// The name of a column that an option gives, perhaps by its number.
-const std::string& column_named(const TableSurvey& table, const std::string& name) {
-  const auto found = table.numbered_columns.find(name);
-  return found == table.numbered_columns.end() ? name : found->second;
-}
-
-bool has_column_like(const TypeSurvey& type, const std::string& name) {
-  const auto found = type.columns_by_key.find(match_key(name));
-  return found != type.columns_by_key.end() && !found->second.empty();
-}
-
-/// A rename applies to all files of a load. This tells whether it gives the type no property,
-/// because the column is in other files.
-bool is_for_other_type(const TypeSurvey& type, const std::string& target) {
-  const HeaderField field = parse_header_field(target);
-  return field.role == ColumnRole::kProperty && !has_column_like(type, field.name);
-}
-
-/// A later load may state the type of a column.
-void add_stated_types(const TypeSurvey& type, const TableSurvey& table, Declaration& plan) {
-  std::set<std::string> renamed;
-  std::map<std::string, std::string> renamed_by_key;
-  const auto note = [&](const std::string& column) {
-    if (renamed.insert(column).second) renamed_by_key.try_emplace(match_key(column), column);
-  };
-  for (const auto& [word, arguments] : plan.clauses) {
-    if (word == "rename") note(arguments[0]);
-  }
-  // The last statement about a column counts.
-  std::vector<schema::LoadClause> stated;
-  std::map<std::string, std::size_t> positions;
-  std::set<std::string> replaced;
-  for (const auto& [name, target] : table.options.rename) {
-    if (parse_header_field(target).declared.empty() || is_for_other_type(type, target)) continue;
-    std::string column = column_named(table, name);
-    const auto alike = renamed_by_key.find(match_key(column));
-    if (!renamed.contains(column) && alike != renamed_by_key.end()) column = alike->second;
-    note(column);
-    if (!replaced.insert(column).second) stated[positions[column]].arguments.clear();
-    positions[column] = stated.size();
-    stated.push_back({"rename", {column, target}});
-  }
-  std::erase_if(stated, [](const schema::LoadClause& each) { return each.arguments.empty(); });
-  erase_clauses(plan, "rename", replaced);
-  declare_clauses(plan, std::move(stated));
-}
-
 class DeclarationWriter {
  public:
   explicit DeclarationWriter(Survey& survey)
@@ -115,7 +68,7 @@ class DeclarationWriter {
       if (is_first && type.former_key.empty())
         type.is_edge ? describe_edges(type, plan) : describe_nodes(type, plan);
       if (type.tables.empty()) continue;
-      describe_files(type, is_first, plan);
+      if (is_first) describe_files(type, plan);
       describe_facts(type, plan);
       if (!type.former_key.empty()) describe_key_change(type, plan);
       if (type.is_edge && !survey_.table_of(type).key_columns.empty())
@@ -181,6 +134,10 @@ class DeclarationWriter {
       if (word == "boolean" && stored.find("column", name) == nullptr)
         clauses.push_back({"guessed", {name, "Bool"}});
       if (column.field.is_requested) replaced.insert(name);
+      // It lets the new type replace the stored one, and is not stored itself (with_plan()).
+      const schema::LoadClause* const earlier = stored.find("column", name);
+      if (column.field.is_requested && earlier != nullptr && earlier->arguments[1] != word)
+        clauses.push_back({"rename", {name, name + ':' + word}});
       clauses.push_back({"column", {name, word}});
     }
     erase_clauses(plan, "column", replaced);
@@ -263,26 +220,19 @@ class DeclarationWriter {
     declare_clauses(plan, std::move(units));
   }
 
-  void describe_files(const TypeSurvey& type, bool is_first, Declaration& plan) const {
-    if (describes_table(type)) {
-      if (is_first) describe_input(type, plan);
-      for (const std::size_t index : type.tables) {
-        if (!is_first) add_stated_types(type, survey_.tables[index], plan);
-      }
-      describe_reading(survey_, type, is_first, plan);
-      return;
-    }
-    // The rows name their types, and the first of these keeps the options of the file.
+  void describe_files(const TypeSurvey& type, Declaration& plan) const {
+    const bool states_options = !survey_.context.is_for_load;
+    // The rows name their types, and the first of these has the options of the file.
     const auto has_table = [&](const TypeSurvey& each) {
       return each.tables.contains(*type.tables.begin());
     };
-    const InputOptions& options = survey_.table_of(type).options;
-    if (!is_first || !options.rename.empty() ||
-        &*std::ranges::find_if(survey_.types, has_table) != &type)
+    if (!describes_table(type) && (!survey_.table_of(type).options.rename.empty() ||
+                                   &*std::ranges::find_if(survey_.types, has_table) != &type))
       return;
     const std::size_t count = plan.clauses.size();
-    describe_reading(survey_, type, is_first, plan);
-    if (plan.clauses.size() > count) describe_input(type, plan);
+    describe_selection(survey_, type, plan);
+    if (states_options) describe_given_options(survey_, type, plan);
+    if (describes_table(type) || plan.clauses.size() > count) describe_file_names(type, plan);
   }
 
   /// Of the types in a table of triples, the first says how to read it.
@@ -365,8 +315,7 @@ class DeclarationWriter {
     if (table.options.create_nodes) declare_clause(plan, "create_nodes");
   }
 
-  /// The names of its files and columns.
-  void describe_input(const TypeSurvey& type, Declaration& plan) const {
+  void describe_file_names(const TypeSurvey& type, Declaration& plan) const {
     constexpr std::size_t kFilesMax = 4;
     for (const std::size_t index : type.tables) {
       const std::string& file = survey_.tables[index].name;
@@ -380,29 +329,6 @@ class DeclarationWriter {
           !is_same_type_name(join_words(file_words(file)), plan.labels.front()))
         declare_clause(plan, "file", {file_stem(file)});
     }
-    for (const std::size_t index : type.tables) describe_names(type, index, plan);
-  }
-
-  /// The options of a further table count for the columns that no table loads under their names.
-  void describe_names(const TypeSurvey& type, std::size_t index, Declaration& plan) const {
-    const TableSurvey& table = survey_.tables[index];
-    const auto counts = [&](const std::string& column) {
-      return index == *type.tables.begin() ||
-             (!column.starts_with('#') && !has_column_like(type, column));
-    };
-    std::vector<schema::LoadClause> clauses;
-    for (const auto& [name, property] : table.options.rename) {
-      const std::string& column = column_named(table, name);
-      if (is_for_other_type(type, property)) continue;
-      if (counts(column) && (index == *type.tables.begin() ||
-                             parse_header_field(property).role == ColumnRole::kProperty))
-        clauses.push_back({"rename", {column, property}});
-    }
-    for (const std::string& name : table.options.skip) {
-      const std::string& column = column_named(table, name);
-      if (counts(column)) clauses.push_back({"skip", {column}});
-    }
-    declare_clauses(plan, std::move(clauses));
   }
 
   void add_reference(const Reference& reference, const Declaration& plan,

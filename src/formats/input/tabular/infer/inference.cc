@@ -287,25 +287,12 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   return Unit{};
 }
 
-/// Whether a new plan records the title rows or the delimiter that the warning is about.
-bool is_about_recorded_layout(const Survey& survey, const load::Warning& warning) {
-  return std::ranges::any_of(survey.types, [&](const TypeSurvey& type) {
-    if (type.plan != nullptr || type.tables.empty()) return false;
-    const TableSurvey& table = survey.table_of(type);
-    if (table.name != warning.file || !table.found.is_csv) return false;
-    const CsvOptions& found = table.found.csv;
-    return (warning.kind == "title_rows" && found.skip_lines.value_or(0) > 0) ||
-           (warning.kind == "delimiter" && found.delimiter != 0 && found.delimiter != ',');
-  });
-}
-
 /// The load of a plan is told what these warnings doubt, so it does not repeat them.
 void keep_settled_warnings(Survey& survey) {
   std::erase_if(survey.input_warnings, [&](const load::Warning& warning) {
     const bool is_settled =
         is_one_of(warning.kind.row().code,
-                  {"header", "no_header", "skipped_table", "missing_column", "absent_reference"}) ||
-        is_about_recorded_layout(survey, warning);
+                  {"header", "no_header", "skipped_table", "missing_column", "absent_reference"});
     if (is_settled) survey.warnings.push_back(warning);
     return is_settled;
   });

@@ -49,6 +49,8 @@ struct Context {
   std::function<Status(const BadRow&)> bad_row = {};
   /// False if the load would refuse to skip bad rows, so that no message should suggest it.
   bool may_skip_rows = true;
+  /// A load follows, whose sources keep the given options. Otherwise the declarations state them.
+  bool is_for_load = false;
   /// With a second thread, the types of columns are found beside their keys.
   env::Crew crew = {};
 };

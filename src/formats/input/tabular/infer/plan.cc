@@ -2,6 +2,7 @@
 // States each decision of a survey as an input option, so that the load has nothing left to guess.
 #include <algorithm>
 #include <iterator>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -49,6 +50,22 @@ void choose_id_prefixes(Survey& survey) {
     });
     if (clashes) type.space = inferred_space(type.name);
   }
+}
+
+/// The source of a step keeps what inference has found out about reading its table.
+void complete_origin(const Revisions& revisions, const TableSurvey& table, LoadStep& step) {
+  if (!step.options.origin) return;
+  OptionList& options = step.options.origin->options;
+  if (const auto first = revisions.first_options.find({table.source, table.info.name});
+      first != revisions.first_options.end()) {
+    for (Option& each : reading_options(list_options(table.options))) {
+      if (std::ranges::count(first->second, each) == 0) options.push_back(std::move(each));
+    }
+  }
+  // Each step of such a source is a source of its own.
+  if (!revisions.without_origin.contains(table.source)) return;
+  options =
+      overlaid(options, list_options({.type = step.options.type, .table = step.options.table}));
 }
 
 class TablePlanner {
@@ -289,6 +306,8 @@ void write_plan(Survey& survey) {
   for (std::size_t i = 0; i < survey.tables.size(); ++i) {
     const std::size_t first = plan.size();
     TablePlanner(survey, i).add_steps(plan);
+    for (LoadStep& step : std::span(plan).subspan(first))
+      complete_origin(survey.revisions, survey.tables[i], step);
     if (survey.tables[i].info.name.empty())
       survey.proposal.options[plan[first].source] = plan[first].options;
   }

@@ -121,7 +121,8 @@ class ProposalWriter {
       if (!unchanged.contains(column.field.name)) {
         if (type.has_records) refuse_record_name(survey_, column.field.name, column.file);
         name = unused_name(name.empty() ? "column_" + std::to_string(i + 1) : name, taken);
-        if (match_key(name) != column.field.key || keys.count(column.field.key) > 1)
+        if (match_key(name) != column.field.key || keys.count(column.field.key) > 1 ||
+            has_sign(column.field.name))
           annotations += description(column.field.name);
       }
       column.property = name;

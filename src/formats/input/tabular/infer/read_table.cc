@@ -47,7 +47,7 @@ class InputSurveyor {
     if (header_.fields.empty() && !has_records_) {
       BRAID_ASSIGN(plan_,
                    survey_.context.plan.add_column_options(file_, chunk, options_, warnings_));
-      if (plan_ != nullptr) table_.options = options_;
+      table_.options = options_;
       if (table_.key_columns.empty()) table_.key_columns = composite_id_columns(chunk, options_);
       if (!table_.key_columns.empty()) {
         table_.info.primary_key = table_.key_columns;
@@ -372,7 +372,9 @@ class InputSurveyor {
     if (const auto same = type.column_by_name.find(field.name); same != type.column_by_name.end())
       return &type.columns[same->second];
     for (const std::size_t at : type.columns_by_key[field.key]) {
-      if (!is_free(type.columns[at])) continue;
+      if (!is_free(type.columns[at]) ||
+          column_key(type.columns[at].field.name) != column_key(field.name))
+        continue;
       const std::size_t own = fields_.property(type.columns[at].field.name);
       if (own == kNoColumn || own == index) return &type.columns[at];
     }
@@ -417,7 +419,6 @@ class InputSurveyor {
     column->spellings[index_] = spelling_of(index);
     if (read.is_unread) column->is_unread = true;
     if (is_export_ && !read.type) column->is_exported = true;
-    column->readings[index_] = {read.values.decimal_mark, read.values.date_order, read.has_commas};
     target_->columns[index] = column;
     target_->bound.insert(column);
     return Unit{};

@@ -36,8 +36,10 @@ class SourceSurveyor {
       : options_(options), survey_(survey), opener_(env::real_env()) {
     opener_.announce(sources);
     for (const LoadSource& source : sources) {
-      const InputOptions& own =
+      InputOptions& own =
           survey.proposal.options.emplace_back(source.options ? *source.options : InputOptions());
+      if (!own.origin) survey.revisions.without_origin.insert(survey.proposal.options.size() - 1);
+      own.origin = origin_of(source);
       // It may name a column of any type.
       if (!own.references.empty()) survey.revisions.doubts_declared_types = true;
       names_.insert(own.type.empty() ? join_words(file_words(source.name)) : own.type);
@@ -53,7 +55,7 @@ class SourceSurveyor {
     input.found = &found_;
     ValueOptions& values = survey_.proposal.options[index].values;
     values = input.options.values;
-    // As an option, the order of the plan would no longer yield to the file.
+    // As an option, the stored order would no longer yield to the file.
     if (input.planned.date_order != DateOrder::kDetect) values.date_order = DateOrder::kDetect;
     input.elements_max = options_.memory_bytes / load::kElementPeakBytes;
     input.memory_bytes = set_bytes_max();
@@ -123,7 +125,6 @@ class SourceSurveyor {
       return report();
     };
     BRAID_TRY(survey_table(*rows, options_, std::move(names), warnings, after_chunk, survey_));
-    table.has_doubtful_header = warnings.has("header", "");
     for (const load::Warning& warning : warnings.all()) {
       load::Warning& kept = survey_.input_warnings.emplace_back(warning);
       if (kept.file.empty()) kept.file = table.name;
@@ -135,7 +136,7 @@ class SourceSurveyor {
   Survey& survey_;
   InputOpener opener_;
   std::set<std::string> names_;
-  Reading found_;
+  Findings found_;
   LoadProgress progress_;
   std::uint64_t held_bytes_ = 0;
 };
@@ -168,6 +169,7 @@ void Survey::warn(base::WarningCode kind, std::string message, const std::string
 InputOptions& Survey::revise(std::size_t table) {
   revisions.is_pending = true;
   const TableSurvey& own = tables[table];
+  revisions.first_options.try_emplace({own.source, own.info.name}, list_options(own.options));
   return revisions.options.try_emplace({own.source, own.info.name}, own.options).first->second;
 }
 

@@ -42,9 +42,7 @@ struct TableSurvey {
   /// The names in a CSV header; empty for other formats.
   std::vector<std::string> header;
   /// The layout of a CSV file. Of a sheet, only the header.
-  Reading found;
-  /// The first row was taken for the header with a warning.
-  bool has_doubtful_header = false;
+  Findings found;
   /// The columns of an `id_column` that has several.
   std::vector<std::string> key_columns;
   /// The columns to which the header or an option gives a role, as an option names them.
@@ -94,13 +92,6 @@ struct ColumnSurvey {
   bool is_property = true;
   /// Set by write_schema(): its name there.
   std::string property;
-  /// Its decimal mark and date order in each of those tables.
-  struct Spelling {
-    char decimal_mark = 0;
-    DateOrder date_order = DateOrder::kDetect;
-    bool has_commas = false;
-  };
-  std::map<std::size_t, Spelling> readings;
   /// The graph has no value of it.
   bool is_new = false;
   /// An export of the graph has it as text.
@@ -216,6 +207,10 @@ struct TypeSurvey {
 struct Revisions {
   /// By source and TableInfo::name. Only those of a whole file reach its reader.
   std::map<std::pair<std::size_t, std::string>, InputOptions> options;
+  /// The same before their first revision.
+  std::map<std::pair<std::size_t, std::string>, OptionList> first_options;
+  /// The sources that came without an InputOptions::origin.
+  std::set<std::size_t> without_origin;
   std::vector<load::Warning> warnings;
   /// The TypeSurvey::tuples to collect, by the index of the type.
   std::map<std::size_t, std::set<Tuple>> tuples;
@@ -300,10 +295,12 @@ Status grow_schema(Survey& survey);
 /// The labels and columns of stored nodes that are named like foreign keys to this new type.
 std::vector<std::pair<std::string, std::string>> waiting_references(const Survey& survey,
                                                                     const TypeSurvey& target);
-/// Adds the clauses that say how the files of the type are read. `is_first`: the graph has no plan
-/// for it.
-void describe_reading(const Survey& survey, const TypeSurvey& type, bool is_first,
-                      schema::NamedDeclaration& plan);
+/// Adds the clause `table`, if only some tables of a file were selected.
+void describe_selection(const Survey& survey, const TypeSurvey& type,
+                        schema::NamedDeclaration& plan);
+/// Adds the reading options that all tables of the type were given, for the sources of a new graph.
+void describe_given_options(const Survey& survey, const TypeSurvey& type,
+                            schema::NamedDeclaration& plan);
 /// Adds the clause if it is valid, and the plan does not yet decide its matter.
 void declare_clause(schema::NamedDeclaration& plan, std::string word,
                     std::vector<std::string> arguments = {});

@@ -510,13 +510,19 @@ void TableHeader::names_of(const Row& row, bool is_edge, std::vector<std::string
   std::erase(out, "");
 }
 
-std::vector<bool> has_columns_for_options(const Columns& columns,
-                                          std::span<const std::string> names) {
+std::vector<HeaderField> written_fields(const Columns& columns) {
   std::vector<HeaderField> fields;
   for (const Column& column : columns) {
     HeaderField& field = fields.emplace_back(parse_header_field(column.name));
-    if (column.name.empty()) field.column = field.name = "column_" + std::to_string(fields.size());
+    field.is_unnamed = column.name.empty();
+    if (field.is_unnamed) field.column = field.name = "column_" + std::to_string(fields.size());
   }
+  return fields;
+}
+
+std::vector<bool> has_columns_for_options(const Columns& columns,
+                                          std::span<const std::string> names) {
+  const std::vector<HeaderField> fields = written_fields(columns);
   // The index of a data frame gets this name.
   const bool may_have_index =
       !columns.empty() && (columns[0].name.empty() || columns[0].name.starts_with("Unnamed: "));

@@ -132,6 +132,8 @@ struct TableHeader {
   bool is_foreign_key = false;
 };
 
+/// The fields as the file has them, without the options.
+std::vector<HeaderField> written_fields(const Columns& columns);
 /// For each name, whether an option such as InputOptions::skip finds a column by it.
 std::vector<bool> has_columns_for_options(const Columns& columns,
                                           std::span<const std::string> names);

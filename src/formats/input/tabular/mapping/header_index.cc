@@ -44,10 +44,34 @@ std::size_t HeaderIndex::property(const std::string& key) const {
   });
 }
 
+std::size_t HeaderIndex::counted(const std::string& name) const {
+  const std::size_t mark = name.rfind('#');
+  if (mark == std::string::npos) return kNoColumn;
+  std::size_t left = numbered(std::string_view(name).substr(mark + 1));
+  if (mark == 0 || left == kNoColumn) return left;
+  const std::string key = column_key(std::string_view(name).substr(0, mark));
+  for (std::size_t i = 0; i < fields_.size(); ++i) {
+    if (column_key(fields_[i].column) == key && left-- == 0) return i;
+  }
+  return kNoColumn;
+}
+
+std::size_t HeaderIndex::alike(const std::string& name) const {
+  if (name.empty()) return kNoColumn;
+  std::size_t at = named(name);
+  if (at == kNoColumn) at = counted(name);
+  if (at != kNoColumn) return at;
+  return find(by_column_key_, column_key(name), [](const HeaderField& field, const auto& add) {
+    add(column_key(field.name));
+    if (field.column != field.name) add(column_key(field.column));
+  });
+}
+
 std::size_t HeaderIndex::of_option(const std::string& name) const {
   if (name.empty()) return kNoColumn;
   std::size_t at = named(name);
-  if (at == kNoColumn) at = numbered(std::string_view(name).substr(name.starts_with('#') ? 1 : 0));
+  if (at == kNoColumn) at = numbered(name);
+  if (at == kNoColumn) at = alike(name);
   if (at != kNoColumn) return at;
   return find(by_key_, match_key(name), [](const HeaderField& field, const auto& add) {
     add(match_key(field.name));
@@ -57,13 +81,25 @@ std::size_t HeaderIndex::of_option(const std::string& name) const {
 
 std::size_t HeaderIndex::of_clause(const std::string& name) const {
   std::size_t at = named(name);
-  if (name.starts_with('#')) at = std::min(at, numbered(std::string_view(name).substr(1)));
-  return at != kNoColumn || name.empty() ? at : property(match_key(name));
+  if (at == kNoColumn || name.starts_with('#')) at = std::min(at, counted(name));
+  if (at != kNoColumn || name.empty()) return at;
+  return find(properties_by_column_key_, column_key(name),
+              [](const HeaderField& field, const auto& add) {
+                if (field.role == ColumnRole::kProperty) add(column_key(field.name));
+              });
 }
 
-std::size_t HeaderIndex::of_clause_or_number(const std::string& name) const {
-  const std::size_t at = of_clause(name);
-  return at == kNoColumn && base::is_digits(name) ? of_clause('#' + name) : at;
+std::string HeaderIndex::exact_name(std::size_t column) const {
+  const HeaderField& own = fields_[column];
+  if (own.is_unnamed) return '#' + std::to_string(column + 1);
+  const std::size_t repeated = find(repeated_, own.column, [&](const auto& field, const auto& add) {
+    if (&fields_[named(field.column)] != &field) add(field.column);
+  });
+  if (repeated == kNoColumn) return own.column;
+  const auto number =
+      std::ranges::count(fields_.first(column + 1), column_key(own.column),
+                         [](const HeaderField& field) { return column_key(field.column); });
+  return own.column + '#' + std::to_string(number);
 }
 
 }  // namespace braid::tabular

@@ -5,6 +5,8 @@
 #include <array>
 #include <utility>
 
+#include <utf8proc.h>
+
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/partitions.h"
@@ -31,6 +33,35 @@ bool is_filler(const std::string& word) {
 
 }  // namespace
 }  // namespace naming
+
+std::string column_key(std::string_view name) {
+  constexpr auto kFolding = static_cast<utf8proc_option_t>(UTF8PROC_DECOMPOSE | UTF8PROC_CASEFOLD);
+  std::string key;
+  for (std::string_view rest = name; !rest.empty();) {
+    const base::CodePoint point = base::decode_utf8(rest);
+    const auto code = static_cast<utf8proc_int32_t>(point.value);
+    rest.remove_prefix(std::max<std::size_t>(point.size, 1));
+    if (code == '_' || code < ' ' || utf8proc_category(code) == UTF8PROC_CATEGORY_ZS) continue;
+    std::array<utf8proc_int32_t, 32> parts{};
+    const auto count =
+        utf8proc_decompose_char(code, parts.data(), std::ssize(parts), kFolding, nullptr);
+    for (std::size_t i = 0; std::cmp_less(i, count) && i < parts.size(); ++i)
+      base::append_utf8(key, static_cast<char32_t>(parts[i]));
+  }
+  return key.empty() ? std::string(name) : key;
+}
+
+bool has_sign(std::string_view name) {
+  while (!name.empty()) {
+    const base::CodePoint point = base::decode_utf8(name);
+    const auto category = utf8proc_category(static_cast<utf8proc_int32_t>(point.value));
+    if ((category >= UTF8PROC_CATEGORY_SM && category <= UTF8PROC_CATEGORY_SO) ||
+        std::u32string_view(U"%‰#").find(point.value) != std::u32string_view::npos)
+      return true;
+    name.remove_prefix(std::max<std::size_t>(point.size, 1));
+  }
+  return false;
+}
 
 std::vector<std::string> lower_words(std::string_view name) {
   std::string spaced = " ";

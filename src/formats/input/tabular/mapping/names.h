@@ -19,6 +19,12 @@ namespace braid::tabular {
 using schema::match_key;
 using schema::name_words;
 
+/// Two headers name one column if they have the same key. It ignores only case, spaces and
+/// underscores.
+std::string column_key(std::string_view name);
+/// Whether the name has the sign of a unit or of a comparison, as "Growth %" and "Age <18" have.
+bool has_sign(std::string_view name);
+
 /// The name_words() in lower case, and also split at capitals and digits: "userID2" gives user, id
 /// and 2.
 std::vector<std::string> lower_words(std::string_view name);

@@ -16,6 +16,7 @@
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/plan_index.h"
+#include "formats/input/tabular/mapping/stored_names.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_mapper.h"
 
@@ -23,14 +24,6 @@ namespace braid::tabular {
 namespace {
 
 using Declaration = schema::NamedDeclaration;
-
-/// `pattern` is the first argument of `table`.
-bool is_planned_set(const std::string& pattern, const std::string& file) {
-  const std::string stem = file_stem(file);
-  return pattern == (stem.empty() ? "-" : stem) ||
-         fnmatch(pattern.c_str(), stem.c_str(), FNM_CASEFOLD) == 0 ||
-         is_same_type_name(join_words(file_words(pattern)), join_words(file_words(file)));
-}
 
 /// Whether the clause names a table such as "shop.db/orders".
 bool names_table(const schema::LoadClause& clause, const std::string& path) {
@@ -47,22 +40,6 @@ bool names_file(const Declaration& plan, const std::string& file) {
            (fnmatch(clause.arguments[0].c_str(), file_stem(file).c_str(), FNM_CASEFOLD) == 0 ||
             is_same_type_name(clause.arguments[0], words));
   });
-}
-
-/// The `options` with the name of the file, or else all whose names are like it.
-std::vector<const schema::LoadClause*> options_for(const Declaration& plan,
-                                                   const std::string& file) {
-  for (const bool has_directory : {true, false}) {
-    if (const auto* const own =
-            schema::find_clause(&plan, "options", options_name(file, has_directory)))
-      return {own};
-  }
-  std::vector<const schema::LoadClause*> found;
-  for (const schema::LoadClause& clause : plan.clauses) {
-    if (clause.word == "options" && is_planned_set(clause.arguments[0], file))
-      found.push_back(&clause);
-  }
-  return found;
 }
 
 /// 3 if the plan names the table and its file, 2 if it names the table exactly, 1 if their names
@@ -105,36 +82,17 @@ const Declaration* declaration_for(const InputPlan& plan, const std::string& fil
   return best;
 }
 
-/// A file that is named again for a foreign key is read like its nodes.
-InputOptions reading_options(const InputOptions& options) {
-  return options.foreign_key ? InputOptions{.type = options.from_type} : options;
-}
-
+/// Another spelling of a header fills the same property.
 void add_planned_names(const Declaration& plan, const TableHeader& header, InputOptions& options) {
   const HeaderIndex index(header.fields);
   const PlanIndex clauses(&plan);
-  std::set<std::string> skipped(options.skip.begin(), options.skip.end());
-  std::set<std::string> renamed_names;
   std::set<std::size_t> renamed;
-  std::size_t renames_seen = 0;
+  for (const auto& [name, target] : options.rename) renamed.insert(index.of_option(name));
   for (const auto& [word, arguments] : plan.clauses) {
-    if (!is_one_of(word, {"rename", "skip", "column"})) continue;
-    const std::size_t at =
-        word == "column" ? index.of_clause(arguments[0]) : index.of_clause_or_number(arguments[0]);
-    if (at == kNoColumn) continue;
-    for (; renames_seen < options.rename.size(); ++renames_seen) {
-      renamed_names.insert(options.rename[renames_seen].first);
-      renamed.insert(index.of_clause_or_number(options.rename[renames_seen].first));
-    }
+    const std::size_t at = word == "column" ? index.of_clause(arguments[0]) : kNoColumn;
+    if (at == kNoColumn || !renamed.insert(at).second) continue;
     const HeaderField& field = header.fields[at];
-    if (renamed.contains(at) || renamed_names.contains(field.column) ||
-        skipped.contains(arguments[0]))
-      continue;
-    if (word == "skip") options.skip.push_back(*skipped.insert(arguments[0]).first);
-    if (word == "rename" && (arguments[1] != ":TYPE" || options.type.empty()))
-      options.rename.emplace_back(arguments[0], arguments[1]);
-    // Another spelling of a header fills the same property.
-    if (word == "column" && field.role == ColumnRole::kProperty &&
+    if (field.role == ColumnRole::kProperty &&
         (field.is_unnamed || clauses.find(word, field.name) == nullptr))
       options.rename.emplace_back(field.column, arguments[0]);
   }
@@ -180,11 +138,20 @@ Status add_planned_endpoints(const Declaration& plan, const schema::Schema& grap
   return Unit{};
 }
 
-/// The plan is of a file without a header, and this one may have one.
-Status check_first_row(const Declaration& plan, Chunk& first) {
-  const auto names = schema::arguments_of(&plan, "columns");
-  if (names.empty() || schema::find_clause(&plan, "header") != nullptr || !first.rewind())
+/// The header without the stored columns, unless it needs them to give each role one column.
+Result<TableHeader> header_with(const StoredReading& stored, Chunk& first, InputOptions options) {
+  load::Warnings repeated_later;
+  Result<TableHeader> header = TableHeader::of(first, options, repeated_later);
+  if (header) return header;
+  BRAID_TRY(add_stored_columns(stored, first.columns(), nullptr, options));
+  return TableHeader::of(first, options, repeated_later);
+}
+
+/// The stored options are those of a sheet without a header, and this one may have one.
+Status check_first_row(const OptionList& stored, Chunk& first) {
+  if (!has_option(stored, "columns") || !has_option(stored, "no_header") || !first.rewind())
     return Unit{};
+  const std::vector<std::string> names = names_in(option_in(stored, "columns"));
   Row row;
   BRAID_ASSIGN(const bool has_row, first.next(row));
   std::set<std::string> keys;
@@ -194,75 +161,26 @@ Status check_first_row(const Declaration& plan, Chunk& first) {
       has_row && !row.fault && std::ranges::count_if(row.cells, is_name) * 2 > std::ssize(names);
   first.rewind();
   if (!is_header) return Unit{};
-  return Error(ErrorCode::type_error, "the plan expects no header, but the first row is one")
+  return Error(ErrorCode::type_error,
+               "the stored options expect no header, but the first row is one")
       .with("line", row.line)
       .with("remedy", "pass <header>"_refs);
 }
 
-template <class Enum, std::size_t N>
-void adopt_word(const std::string_view (&words)[N], const std::string& word, Enum& option) {
-  if (option == Enum{}) option = static_cast<Enum>(std::ranges::find(words, word) - words + 1);
-}
-
-/// These three return whether the clause is one of theirs.
-bool add_value_option(const schema::LoadClause& clause, ValueOptions& values) {
-  const auto& [word, arguments] = clause;
-  if (word == "null") values.null_values.push_back(arguments[0]);
-  if (word == "list_delimiter" && values.list_delimiter == ValueOptions().list_delimiter)
-    values.list_delimiter = arguments[0].front();
-  if (word == "time_unit") adopt_word(schema::kTimeUnitWords, arguments[0], values.time_unit);
-  if (word == "date_order") adopt_word(schema::kDateOrderWords, arguments[0], values.date_order);
-  if (word == "years_from" && values.years_from == 0)
-    values.years_from = schema::first_year_of(arguments[0]);
-  if (word == "truncate_times") values.truncate_times = true;
-  if (word == "spaces" && values.spaces == OuterSpaces::kDefault)
-    values.spaces = arguments[0] == "keep" ? OuterSpaces::kKeep : OuterSpaces::kTrim;
-  return is_one_of(word, {"null", "list_delimiter", "time_unit", "date_order", "years_from",
-                          "truncate_times", "spaces"});
-}
-
-bool add_row_option(const schema::LoadClause& clause, InputOptions& options) {
-  const auto& [word, arguments] = clause;
-  if (word == "total_row") adopt_word(schema::kRowChoiceWords, arguments[0], options.total_row);
-  if (word == "after_gap") adopt_word(schema::kRowChoiceWords, arguments[0], options.after_gap);
-  if (word == "skip_hyperedges") options.skip_hyperedges = true;
-  return is_one_of(word, {"total_row", "after_gap", "skip_hyperedges"});
-}
-
-bool add_planned_layout(const schema::LoadClause& clause, Reading& planned) {
-  const auto& [word, arguments] = clause;
-  if (word == "input_format") planned.is_csv = true;
-  if (word == "encoding") planned.csv.encoding = arguments[0];
-  if (word == "json_rows") planned.json_rows = arguments[0];
-  if (word == "delimiter") planned.csv.delimiter = arguments[0].front();
-  if (word == "quotes") planned.csv.has_quotes = arguments[0] == "yes";
-  if (word == "skip_lines")
-    planned.csv.skip_lines = static_cast<std::uint32_t>(std::stoul(arguments[0]));
-  if (word == "header") planned.header = arguments;
-  if (word == "header" || word == "no_header") planned.csv.has_header = word == "header";
-  if (word == "columns") planned.csv.columns = arguments;
-  if (word == "decimal_mark") planned.decimal_mark = arguments[0].front();
-  if (word == "spelling") planned.spellings[match_key(arguments[0])] = arguments[1];
-  if (word == "rename") planned.rename.emplace_back(arguments[0], arguments[1]);
-  if (word == "column") planned.typed_columns.push_back(arguments[0]);
-  return is_one_of(
-      word, {"encoding", "skip_lines", "header", "no_header", "columns", "decimal_mark", "rename"});
-}
-
 /// A sheet whose title rows have changed would lose its first rows.
-Status check_planned_header(const Declaration& plan, const Chunk& first, const TableHeader& header,
-                            const InputOptions& options) {
-  const auto lines = schema::arguments_of(&plan, "skip_lines");
-  const auto names = schema::arguments_of(&plan, "header");
+Status check_stored_header(const OptionList& stored, const Chunk& first, const TableHeader& header,
+                           const InputOptions& options) {
+  if (!has_option(stored, "skip_lines") || !has_option(stored, kHeaderNames) || first.is_json() ||
+      options.csv.skip_lines || !options.csv.columns.empty() || !options.rename.empty() ||
+      has_option(stored, "columns"))
+    return Unit{};
+  const std::vector<std::string> names = names_in(option_in(stored, kHeaderNames));
   const HeaderIndex index(header.fields);
   const auto is_present = [&](const std::string& name) {
     return index.of_clause(name) != kNoColumn;
   };
-  if (lines.empty() || names.empty() || first.is_json() || options.csv.skip_lines ||
-      !options.csv.columns.empty() || !options.rename.empty() ||
-      schema::find_clause(&plan, "columns") != nullptr || std::ranges::any_of(names, is_present))
-    return Unit{};
-  return Error(ErrorCode::type_error, "the header has none of the columns of the plan")
+  if (std::ranges::any_of(names, is_present)) return Unit{};
+  return Error(ErrorCode::type_error, "the header has none of the columns of the earlier files")
       .with("expected", excerpt_of(join_words(names, ", ")))
       .with("remedy", "give the number of lines above the header with <skip_lines>"_refs);
 }
@@ -284,8 +202,8 @@ std::string unplanned_column(const Declaration& plan, const schema::Schema& grap
 }
 
 void warn_of_missing_columns(const Declaration& plan, const schema::Schema& graph,
-                             const TableHeader& header, const InputOptions& options,
-                             load::Warnings& warnings) {
+                             const OptionList& stored, const TableHeader& header,
+                             const InputOptions& options, load::Warnings& warnings) {
   const std::string other = unplanned_column(plan, graph, header);
   // JSON objects omit the members that have no value.
   if (header.is_headerless || (header.is_json && other.empty())) return;
@@ -323,91 +241,67 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
         check(arguments[i], "so new rows get no " + arguments[0] + " edges", !other.empty());
       if (word == "match") check(arguments[i], "by which a row finds its stored version");
     }
-    if (word == "rename" && index.of_clause_or_number(arguments[0]) == kNoColumn) {
-      const HeaderField target = parse_header_field(arguments[1]);
-      if (!target.name.empty() && !other.empty())
-        check(target.name, "which the plan fills from " + excerpt_of(arguments[0]));
-    }
+  }
+  for (const auto& [name, value] : stored) {
+    const auto names = name == "rename" ? name_pair_of(value) : std::nullopt;
+    if (!names || other.empty() || index.of_option(names->first) != kNoColumn) continue;
+    const HeaderField target = parse_header_field(names->second);
+    if (!target.name.empty())
+      check(target.name, "which a stored option fills from " + excerpt_of(names->first));
   }
 }
 
 }  // namespace
 
-std::string_view matter_of(const schema::LoadClause& clause) {
-  if (clause.word != "spelling") return clause.word;
-  return clause.arguments[1].size() == 1 ? "decimal_mark" : "date_order";
+bool is_planned_set(const std::string& pattern, const std::string& file) {
+  const std::string stem = file_stem(file);
+  return pattern == (stem.empty() ? "-" : stem) ||
+         fnmatch(pattern.c_str(), stem.c_str(), FNM_CASEFOLD) == 0 ||
+         is_same_type_name(join_words(file_words(pattern)), join_words(file_words(file)));
 }
 
-std::set<std::string> planned_values(std::span<const schema::LoadClause> clauses,
-                                     std::string_view matter) {
-  std::set<std::string> values;
-  for (const schema::LoadClause& clause : clauses) {
-    if (matter_of(clause) == matter) values.insert(clause.arguments.back());
-    if (clause.word == "options")
-      values.merge(planned_values(schema::clauses_in_options(clause), matter));
+bool is_usual_file(const Declaration& plan, const std::string& file) {
+  return is_placeholder_name(file) || names_file(plan, file) ||
+         is_same_type_name(join_words(file_words(file)), plan.labels.front());
+}
+
+const schema::RecordType* InputPlan::type_of(const std::string& file,
+                                             const InputOptions& options) const {
+  if (graph == nullptr || graph->is_schemaless()) return nullptr;
+  if (const Declaration* const plan = declaration_for(*this, file, options)) {
+    if (plan->is_edge) return graph->edge_type(plan->labels.front());
+    return graph->node_type(plan->labels.front());
   }
-  return values;
+  const NamedTypes types =
+      options.type.empty() ? types_of_file(*graph, file) : find_types(*graph, options.type);
+  if (types.node == nullptr || has_edge_options(options)) return types.edge;
+  return types.node;
 }
 
-std::string options_name(const std::string& file, bool has_directory) {
-  std::string stem = file_stem(file);
-  if (stem.empty()) return "-";
-  const std::size_t slash = file.rfind('/');
-  if (!has_directory || slash == std::string::npos) return stem;
-  return file_stem(file.substr(0, slash)) + '/' + stem;
-}
-
-FilePlan plan_of_file(const Declaration& plan, const std::string& file) {
-  const std::vector<const schema::LoadClause*> found = options_for(plan, file);
-  FilePlan out;
-  if (!found.empty()) out.clauses = schema::clauses_in_options(*found.front());
-  out.has_options = !found.empty() && std::ranges::all_of(found, [&](const auto* each) {
-    return schema::clauses_in_options(*each) == out.clauses;
-  });
-  if (!out.has_options) out.clauses.clear();
-  out.is_usual =
-      found.empty() && (is_placeholder_name(file) || names_file(plan, file) ||
-                        is_same_type_name(join_words(file_words(file)), plan.labels.front()));
-  std::set<std::string, std::less<>> settled = {"options"};
-  for (const schema::LoadClause& clause : out.clauses) settled.insert(clause.word);
-  if (out.has_options) settled.insert({"null", "list_delimiter", "time_unit", "spaces"});
-  // Where the files disagree, nothing is known about another one.
-  const bool has_others = !out.is_usual && schema::find_clause(&plan, "options") != nullptr;
-  for (const char* const matter : {"decimal_mark", "date_order"}) {
-    if (has_others && planned_values(plan.clauses, matter).size() > 1) settled.insert(matter);
+StoredReading InputPlan::stored_for(const std::string& file, const InputOptions& options,
+                                    bool is_export) const {
+  // A file that is named again for a foreign key is read like its nodes.
+  const InputOptions nodes{.type = options.from_type};
+  const InputOptions& own = options.foreign_key ? nodes : options;
+  TableToRead table{file, options, own.type, declaration_for(*this, file, own), is_export};
+  if (table.plan != nullptr) {
+    table.type = table.plan->labels.front();
+  } else if (const schema::RecordType* const type = type_of(file, own)) {
+    table.type = type->name;
   }
-  for (const schema::LoadClause& clause : plan.clauses) {
-    if (!settled.contains(matter_of(clause))) out.clauses.push_back(clause);
-  }
-  return out;
+  return stored_reading(sources.get(), table);
 }
 
-bool InputPlan::add_reading(Input& input) const {
-  input.plans = declarations.empty() ? nullptr : this;
-  input.planned = {};
+bool InputPlan::add_reading(Input& input, bool is_export) const {
+  input.plans = is_export || (declarations.empty() && sources == nullptr) ? nullptr : this;
+  apply_stored_reading(stored_for(input.name, input.options, is_export), input);
+  const bool has_any = !input.planned.stored.table.options.empty();
+  if (has_any) input.plans = this;
   const Declaration* const plan =
-      declaration_for(*this, input.name, reading_options(input.options));
-  if (plan == nullptr) return false;
-  const bool has_nulls = !input.options.values.null_values.empty();
-  bool has_any = false;
-  const bool has_order = input.options.values.date_order != DateOrder::kDetect;
-  const std::vector<schema::LoadClause> clauses = plan_of_file(*plan, input.name).clauses;
-  for (const schema::LoadClause& clause : clauses) {
-    if (clause.word == "null" && has_nulls) continue;
-    const bool is_used = add_value_option(clause, input.options.values) ||
-                         add_row_option(clause, input.options) ||
-                         add_planned_layout(clause, input.planned);
-    has_any = has_any || is_used;
-  }
-  if (!has_order) input.planned.date_order = input.options.values.date_order;
-  input.planned.has_both_marks = planned_values(clauses, "decimal_mark").empty() &&
-                                 planned_values(plan->clauses, "decimal_mark").size() > 1;
-  // Without `header`, the names are those of a file that has none.
-  CsvOptions& csv = input.options.csv;
-  if (input.planned.header.empty() && !input.planned.csv.columns.empty() &&
-      !csv.has_header.has_value() && csv.columns.empty()) {
-    csv.has_header = false;
-    csv.columns = input.planned.csv.columns;
+      is_export ? nullptr : declaration_for(*this, input.name, input.options);
+  for (std::size_t i = 0; plan != nullptr && i < plan->clauses.size(); ++i) {
+    const auto& [word, arguments] = plan->clauses[i];
+    if (word == "column") input.planned.typed_columns.push_back(arguments[0]);
   }
   return has_any;
 }
@@ -512,18 +406,23 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
                                                          InputOptions& options,
                                                          load::Warnings& warnings) const {
   const Declaration* const plan = declaration_for(*this, file, options);
-  if (plan == nullptr || first.columns().empty()) return nullptr;
+  if ((plan == nullptr && sources == nullptr) || first.columns().empty()) return nullptr;
+  const bool is_export = is_exported_table(first.columns(), file, options, *this);
+  const StoredReading stored = stored_for(file, options, is_export);
+  if (plan == nullptr && !stored.head && stored.table.options.empty()) return nullptr;
   load::Warnings repeated_later;
-  BRAID_ASSIGN(TableHeader header, TableHeader::of(first, options, repeated_later));
-  if (header.has_row_types() || header.is_schemaless_export() ||
-      (!plan->is_edge && header.has_endpoints()) ||
-      (options.type.empty() && is_generic_file_name(file) && header.find("type") != kNoColumn))
-    return nullptr;
-  if (!is_exported_table(first.columns(), file, options, *this)) {
-    BRAID_TRY(check_first_row(*plan, first));
-    BRAID_TRY(check_planned_header(*plan, first, header, options));
-    add_planned_names(*plan, header, options);
-  }
+  BRAID_ASSIGN(TableHeader header, header_with(stored, first, options));
+  const bool has_other_shape =
+      header.has_row_types() || header.is_schemaless_export() ||
+      (plan != nullptr && !plan->is_edge && header.has_endpoints()) ||
+      (options.type.empty() && is_generic_file_name(file) && header.find("type") != kNoColumn);
+  if (has_other_shape && plan != nullptr && !stored.head) return nullptr;
+  BRAID_TRY(check_first_row(stored.table.options, first));
+  BRAID_TRY(check_stored_header(stored.table.options, first, header, options));
+  BRAID_TRY(add_stored_columns(stored, first.columns(), type_of(file, options), options));
+  if (has_other_shape || plan == nullptr) return nullptr;
+  BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
+  if (!is_export) add_planned_names(*plan, header, options);
   BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
   if (!header.has_row_types()) options.type = plan->labels.front();
   if (plan->is_edge) BRAID_TRY(add_planned_endpoints(*plan, *graph, file, header, options));
@@ -534,7 +433,7 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
     options.id_column = key[0];
   BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
   if (plan->is_edge) header.find_endpoints();
-  warn_of_missing_columns(*plan, *graph, header, options, warnings);
+  warn_of_missing_columns(*plan, *graph, stored.table.options, header, options, warnings);
   return plan;
 }
 

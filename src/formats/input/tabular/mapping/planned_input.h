@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the `load` declaration of a table, and turns it into input options.
+// Finds the `load` declaration and the stored options of a table, and turns them into input
+// options.
 // Layer: input.
 // Threads: the const methods from any.
 #pragma once
 
-#include <set>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -20,12 +21,18 @@ namespace braid::tabular {
 
 /// The options that the caller gave always take precedence.
 struct InputPlan {
-  /// Null only if there are no declarations.
+  /// Null only if there are no declarations and no sources.
   const schema::Schema* graph = nullptr;
   schema::NamedList declarations = {};
+  /// Null if no source has stored options.
+  std::shared_ptr<const KnownSources> sources = nullptr;
 
-  /// Adds what the reader of the file needs. Returns false if the plan has nothing for it.
-  bool add_reading(Input& input) const;
+  StoredReading stored_for(const std::string& file, const InputOptions& options,
+                           bool is_export = false) const;
+  /// Adds what the reader of the file needs. Returns false if no option is stored for it.
+  bool add_reading(Input& input, bool is_export = false) const;
+  /// The type of the table in a typed graph. Null if its name and options do not tell.
+  const schema::RecordType* type_of(const std::string& file, const InputOptions& options) const;
   /// The tables of this file that earlier loads have selected. Empty if they have read all.
   std::vector<std::string> tables_of(const std::string& file, const InputOptions& options) const;
   /// Whether one of the declarations applies to this table.
@@ -42,23 +49,10 @@ struct InputPlan {
   Status drop_composite_id(const std::string& file, Chunk& first, InputOptions& options) const;
 };
 
-/// `decimal_mark` or `date_order` for a `spelling`, and otherwise the word of the clause.
-std::string_view matter_of(const schema::LoadClause& clause);
-/// The values that the clauses give for a matter, including those within `options`.
-std::set<std::string> planned_values(std::span<const schema::LoadClause> clauses,
-                                     std::string_view matter);
-/// The first argument of `options` for a file.
-std::string options_name(const std::string& file, bool has_directory);
-
-/// How the plan of a type reads one of its files.
-struct FilePlan {
-  /// The file's `options` have replaced the general clauses.
-  std::vector<schema::LoadClause> clauses;
-  bool has_options = false;
-  /// Without `options`, it has the name of the type or of a `file`.
-  bool is_usual = false;
-};
-FilePlan plan_of_file(const schema::NamedDeclaration& plan, const std::string& file);
+/// Whether the file fits the first argument of `table` or `options`.
+bool is_planned_set(const std::string& pattern, const std::string& file);
+/// Whether the file has no name, that of the type, or that of a `file` clause.
+bool is_usual_file(const schema::NamedDeclaration& plan, const std::string& file);
 
 /// The columns of an `id_column` such as "order,line". Empty if it names fewer than two.
 std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& options);
