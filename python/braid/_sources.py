@@ -24,6 +24,14 @@ def _of_dictionaries(rows: list[Options], settings: Options) -> Pieces:
     return [text].copy
 
 
+def _unused_columns(settings: Options) -> set[str]:
+    """The skipped columns, except those that another option names, or of which it names a member."""
+    used = [settings.get(name, "") for name in ("id_column", "from_column", "to_column")]
+    paths = [*used, *settings.get("rename", ()), *settings.get("reference", ())]
+    return {column for column in settings.get("skip_column", ())
+            if column not in used and not any(f"{column}." in str(path) for path in paths)}
+
+
 def _content(part: Part, settings: Options) -> pathlib.Path | Pieces:
     if part.kind is Kind.FILE:
         return pathlib.Path(part.data)
@@ -36,8 +44,7 @@ def _content(part: Part, settings: Options) -> pathlib.Path | Pieces:
                 and part.data[0].keys() <= _RECORD_HEADS):
             return _arrow_input.of_dictionaries(part.data)
         if part.kind is Kind.PANDAS:
-            used = {settings.get(name) for name in ("id_column", "from_column", "to_column")}
-            return _arrow_input.of_pandas(part.data, set(settings.get("skip_column", ())) - used)
+            return _arrow_input.of_pandas(part.data, _unused_columns(settings))
         if part.kind is Kind.POLARS:
             return _arrow_input.of_polars(part.data)
     as_rows = {Kind.PANDAS: _arrow_input.pandas_rows, Kind.POLARS: _arrow_input.polars_rows}

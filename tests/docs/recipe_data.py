@@ -25,6 +25,8 @@ FROM_FILES = {
     "facts": (4, "MATCH (a)-[r]->(b) RETURN a.id, type(r), b.id",
               [("Oslo", "CapitalOf", "Norway"), ("Norway", "Borders", "Sweden"),
                ("Stockholm", "CapitalOf", "Sweden")]),
+    "quakes": (2, "MATCH (q:Quake) RETURN q.properties.id, q.magnitude", [("a1", 4.5), ("b2", 2.5)]),
+    "strong": (1, "MATCH (q:Quake) RETURN q.id, q.longitude", [("a1", 10.75)]),
     "cities": (2, "MATCH (c:City) RETURN c.name, c:Capital", [("Oslo", True), ("Bergen", False)]),
     "air": (3, "MATCH (a:Airport)-[r]->(b) RETURN a.city, b.city, r.seats",
             [("Oslo", "Bergen", 180), ("Oslo", "Trondheim", None)]),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rows and errors of a JSON table do not depend on how its bytes arrive, and Braid's own
-// records pass through unchanged.
+// records pass through unchanged. Skipping a nested member leaves its object well formed.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -8,20 +8,28 @@
 #include <string>
 #include <string_view>
 
+#include "base/value/json_text.h"
 #include "formats/input/tabular/json/json_source.h"
 
 namespace braid::fuzz {
 namespace {
 
-braid::Status describe(std::string_view text, std::size_t piece_bytes, const char* rows,
-                       std::string& out) {
+bool is_whole_object(std::string_view text) {
+  braid::columnar::JsonFrame frame;
+  return frame.scan(text) == braid::columnar::JsonFrame::Outcome::complete &&
+         frame.position() == text.size();
+}
+
+braid::Status describe(std::string_view text, std::size_t piece_bytes,
+                       const braid::InputOptions& options, std::string& out) {
   const auto pieces = [piece_bytes, all = braid::load::source_of(text)](char* to,
                                                                         std::size_t size) {
     return all(to, std::min(size, piece_bytes));
   };
-  BRAID_ASSIGN(auto opened,
-               braid::tabular::open_json(
-                   {.name = "a.json", .bytes = pieces, .options = {.json_rows = rows}}));
+  braid::load::Warnings warnings;
+  BRAID_ASSIGN(auto opened, braid::tabular::open_json(
+                                {.name = "a.json", .bytes = pieces, .options = options}, &warnings));
+  if (opened.tables != nullptr) return braid::Unit{};  // node_link.cc reads these
   if (opened.table == nullptr) {
     for (char byte = 0; *opened.records(&byte, 1) == 1;) out += byte;
     if (out != text) std::abort();
@@ -35,13 +43,21 @@ braid::Status describe(std::string_view text, std::size_t piece_bytes, const cha
       if (!has_row) break;
       if (row.cells.size() != chunk->columns().size()) std::abort();
       out += std::to_string(row.line) + (row.fault ? to_string(*row.fault) : chunk->text_of(row));
+      for (const braid::tabular::Cell& cell : row.cells) {
+        if (row.fault || cell.kind <= braid::tabular::Cell::Kind::kNull) continue;
+        if (cell.kind == braid::tabular::Cell::Kind::kJson && cell.text.starts_with('{') &&
+            !is_whole_object(cell.text))
+          std::abort();
+        out += cell.text;
+      }
     }
   }
 }
 
-std::string outcome(std::string_view text, std::size_t piece_bytes, const char* rows) {
+std::string outcome(std::string_view text, std::size_t piece_bytes,
+                    const braid::InputOptions& options) {
   std::string out;
-  const braid::Status read = describe(text, piece_bytes, rows, out);
+  const braid::Status read = describe(text, piece_bytes, options, out);
   return read ? out : out + to_string(read.error());
 }
 
@@ -49,8 +65,12 @@ std::string outcome(std::string_view text, std::size_t piece_bytes, const char* 
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  for (const char* rows : {"", "a.b"}) {
-    if (outcome(text, 3, rows) != outcome(text, SIZE_MAX, rows)) std::abort();
+  const braid::InputOptions nested{
+      .id_column = "a.b", .rename = {{"a.b.c", "c"}}, .skip = {"a.c", "a.b.a", "data.a"}};
+  braid::InputOptions extended = nested;
+  extended.values.is_extended_json = true;
+  for (const braid::InputOptions& options : {{}, {.json_rows = "a.b"}, nested, extended}) {
+    if (outcome(text, 3, options) != outcome(text, SIZE_MAX, options)) std::abort();
   }
   return 0;
 }

@@ -202,6 +202,33 @@ class LaterTables(FolderCase):
                 graph.load(self.table(str, text)["Row"], mode="merge")
             self.assertEqual(graph.execute("MATCH (n) RETURN count(*)").scalar(), 3)
 
+    def test_blank_rows_leave_a_table_its_key(self):
+        rows = [{"id": 1, "tags": [0.5]}, {"id": None, "tags": None}, {"id": 2, "tags": [1.5]}]
+        for form in list, pd.DataFrame, pl.DataFrame, pyarrow.Table.from_pylist:
+            with self.subTest(form), braid.connect() as graph:
+                graph.load({"rows": form(rows)})
+                graph.load({"rows": form([{"id": 2, "tags": [2.5]}])}, mode="merge")
+                self.assertEqual(graph.execute("MATCH (n) RETURN sum(n.tags[0])").scalar(), 3)
+                self.assertEqual(graph.execute("MATCH (n) RETURN count(*)").scalar(), 2)
+
+    def test_options_name_the_members_of_dictionaries(self):
+        def rows(day):
+            return [{"p": {"id": "a", "day": dt.date(2026, 1, day), "secret": 1}}]
+
+        query = "MATCH (n:Row) RETURN [n.day.day, n.p.secret]"
+        for form in list, pd.DataFrame, pl.DataFrame:
+            for skipped in "p", "p.secret":
+                with self.subTest(form, skipped=skipped), braid.connect() as graph:
+                    graph.load({"rows": form(rows(1))}, id_column="p.id", rename={"p.day": "day"},
+                               skip_column=[skipped])
+                    graph.load({"rows": form(rows(2))}, mode="refresh")
+                    self.assertEqual(graph.execute(query).scalar(), [2, None])
+
+    def test_one_dictionary_with_a_list_is_one_row(self):
+        with braid.connect() as graph:
+            graph.load([{"total": 7, "lines": [{"n": 1}, {"n": 2}]}], type="Order")
+            self.assertEqual(graph.execute("MATCH (n) RETURN n.total").scalar(), 7)
+
     def test_a_list_names_the_columns_of_a_key(self):
         with braid.connect() as graph:
             graph.load(self.table(pd.read_csv, "a,b,n 1,1,1 1,2,50"), id_column=["a", "b"])

@@ -117,6 +117,20 @@ class BothFormats:
         self.assertEqual(self.loaded("age: I32?", "born: Date?"),
                          [{"k": 1, "age": 30, "born": "1969-07-20"}, {"k": 2}])
 
+    def test_blank_rows_are_skipped(self):
+        self.write(pa.table({"k": [1, None, 2, None], "x": [0.5, float("nan"), None, None],
+                             "s": ["a", "", None, None]}), self.path)
+        self.assertEqual(self.loaded("x: F64?", "s: String?"),
+                         [{"k": 1, "x": 0.5, "s": "a"}, {"k": 2}])
+
+    def test_options_name_the_members_of_a_struct(self):
+        self.write(pa.table({"p": [{"k": 1, "day": DAY, "secret": "s", "n": 5}]}), self.path)
+        names = "--rename p.k=k --rename p.day=day --skip-column"
+        self.assertEqual(self.loaded("day: Date?", "p: Json?", options=f"{names} p.secret"),
+                         [{"k": 1, "day": "1969-07-20", "p": {"k": 1, "day": "1969-07-20", "n": 5}}])
+        self.assertEqual(self.loaded("day: Date?", options=f"{names} p"),
+                         [{"k": 1, "day": "1969-07-20"}])
+
     def test_names_that_differ_in_case_stay_apart(self):
         self.write(pa.table({"k": [1], "ab": [2], "aB": [3]}), self.path)
         self.assertEqual(self.loaded("ab: I32", "aB: I32"), [{"k": 1, "ab": 2, "aB": 3}])

@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Ambiguous values and headers, partitions, edge lists, foreign keys and wrapped JSON."""
+"""Ambiguous values and headers, partitions, edge lists, foreign keys and nested JSON."""
 
+import contextlib
 import json
+import sqlite3
 import unittest
 
+import later_loads_test
 from graph_case import BRAID
 from mapping_test import FileCase, json_lines
 from tiers import extended
@@ -213,6 +216,126 @@ class Shapes(FileCase):
         self.run_program(["bash", "-c", '"$0" init g --infer <(echo id; echo 1) --type T && '
                           '"$0" load g --data <(echo id; echo 2) --type T', BRAID])
         self.assertEqual(self.column("T", "id"), [1, 2])
+
+
+def feed(*quakes):
+    """Each quake is its code, its magnitude and its network."""
+    return [{"type": "Feature", "geometry": {"type": "Point", "coordinates": [1, 2]},
+             "properties": {"url": "u", "id": code, "mag": size, "net": net}}
+            for code, size, net in quakes]
+
+
+def document(value):
+    return json.dumps(value) + "\n"
+
+
+class NestedJson(later_loads_test.LaterCase):
+    FORMS = (lambda rows: document({"features": rows, "name": "q", "type": "FeatureCollection"}),
+             document, lambda rows: json_lines(*rows))
+
+    def test_later_loads_and_refreshes_remember_nested_members(self):
+        query = ("MATCH (q:Quake)-->(n:Network) RETURN q.properties.id, q.magnitude, "
+                 "q.properties.url, n.id ORDER BY q.properties.id")
+        for form in self.FORMS:
+            files = {"quakes.json": form(feed(("a", 1.5, "us"), ("b", 2.5, "ci")))}
+            for _ in self.both({"networks.csv": "id us ci"}):
+                self.load(files, "--id-column", "properties.id",
+                          "--rename", "properties.mag=magnitude", "--skip-column", "properties.url",
+                          "--reference", "properties.net=Network")
+                self.run_braid("mutate", "g", "-e",
+                               "MATCH (q:Quake {magnitude: 1.5}) SET q.magnitude = 1.25")
+                self.write({"quakes.json": form(feed(("c", 3.5, "us"), ("a", 1.5, "ci")))})
+                self.run_braid("refresh", "g")
+                self.load({"quakes_2.json": form(feed(("c", 4.5, "ci")))}, "--mode", "merge")
+                self.assertEqual(self.rows(query), "a,1.25,,ci c,4.5,,ci")
+
+    def test_nested_members_are_endpoints(self):
+        def links(*pairs):
+            return json_lines(*({"by": {"id": a}, "of": {"user": {"id": b}}} for a, b in pairs))
+
+        for _ in self.both({"users.csv": "id 1 2"}):
+            self.load({"likes.json": links((1, 2))}, "--infer", "--from-column", "by.id",
+                      "--to-column", "of.user.id")
+            self.load({"likes_2.json": links((2, 2))})
+            self.assertEqual(self.rows("MATCH (a)-[:Likes]->(b) RETURN a.id, b.id ORDER BY a.id"),
+                             "1,2 2,2")
+
+    def test_a_name_with_a_dot_wins(self):
+        rows = [{"id": 1, "a": {"b": "inner"}, "a.b": "own"}, {"id": 2, "a": {"b": "inner"}}]
+        for members in ([("r", {"s": [{"id": 9}]}), ("r.s", rows)], [("r.s", rows), ("r", 0)],
+                        [("r.s", rows), ("r", {"s": [{"id": 9}]})]):
+            self.init({"items.json": document(dict(members))}, "--json-rows", "r.s",
+                      "--rename", "a.b=x")
+            self.assertEqual(self.rows("MATCH (n) RETURN n.id, n.x ORDER BY n.id"), "1,own 2,inner")
+
+    def test_a_path_that_no_row_has_is_refused(self):
+        self.init({"quakes.json": document(feed(("a", 1.5, "us")))}, "--schemaless")
+        self.assertIn("no input has", self.load({}, "quakes.json", "--skip-column",
+                                                "properties.uri", fails=True))
+
+    def test_an_object_that_only_wraps_rows_gives_them(self):
+        rows = [{"id": 1}, {"id": 2}]
+        for wrap in (lambda rows: {"count": 2, "request_id": "r", "results": rows},
+                     lambda rows: {"data": {"users": rows}}):
+            for _ in self.both({"items.json": document(wrap(rows))}):
+                self.assertIn("wrapped_json", self.said)
+                self.load({"items.json": document(wrap([]))})
+                self.assertEqual(self.rows("MATCH (n:Item) RETURN n.id ORDER BY n.id"), "1 2")
+
+    def test_several_arrays_are_refused(self):
+        self.init({"items.csv": "id 1"})
+        files = {"items.json": document({"old": [{"id": 2}], "page": {"new": [{"id": 3}]}})}
+        self.assertIn("--json-rows 'page.new'", self.load(files, fails=True))
+        self.load(files, "--json-rows", "page.new")
+        self.assertEqual(self.rows("MATCH (n) RETURN n.id ORDER BY n.id"), "1 3")
+
+    def test_a_record_with_a_list_stays_a_row(self):
+        lines = [{"n": 1}, {"n": 2}]
+        for name, record, *options in [
+                ("orders.json", {"order_id": 7, "lines": lines}),
+                ("orders.jsonl", {"total": 7, "lines": lines}),
+                ("orders.json", {"total": 7, "lines": lines}, "--id-column", "total")]:
+            self.init({name: document(record)}, *options)
+            self.assertEqual(self.rows("MATCH (n) RETURN size(n.lines)"), "2")
+
+    def test_a_type_that_has_the_array_as_a_property_keeps_its_row(self):
+        record = {"total": 7, "lines": [{"n": 1}, {"n": 2}]}
+        for _ in self.both({"orders.json": document([record])}):
+            self.write({"orders.json": document(record)})
+            self.run_braid("refresh", "g")
+            self.assertEqual(self.rows("MATCH (n) RETURN size(n.lines)"), "2")
+
+
+class IncompleteTables(later_loads_test.LaterCase):
+    def test_a_list_of_codes_does_not_give_the_delimiter(self):
+        for mark, other in ",;", ";,", ",|":
+            for lists in ("DK;FI;IS", "AU;ID;NZ;TO", "ES;PT"), ("ID;TO", "DK;FI", "ES;PT"):
+                rows = [f"{i}{mark}r{mark}{each.replace(';', other)}" for i, each in
+                        zip("abc", lists, strict=True)]
+                self.init({"items.csv": " ".join([f"code{mark}name{mark}parts", *rows])})
+                self.assertEqual(self.rows("MATCH (n) RETURN n.code ORDER BY n.code"), "a b c")
+
+    def test_blank_rows_of_json_and_sqlite_are_skipped(self):
+        rows = [{"id": 1, "x": "a"}, {"id": None, "x": ""}, {}, {"id": 2, "x": None}]
+        self.init({"items.json": document(rows)})
+        with contextlib.closing(sqlite3.connect(self.folder / "s.db")) as database, database:
+            database.executescript("CREATE TABLE items (id, x); "
+                                   "INSERT INTO items VALUES (NULL, NULL), (3, 'c'), ('', '')")
+        self.load({}, "s.db")
+        self.assertIn("id: I64 @key", self.schema())
+        self.assertEqual(self.rows("MATCH (n) RETURN n.id ORDER BY n.id"), "1 2 3")
+
+    def test_a_referenced_column_may_have_missing_values(self):
+        query = "MATCH (t:Town)-->(c:Country) RETURN t.id, c.name ORDER BY t.id"
+        for countries, (one, two) in [
+                ("name,code Aland,AX Namibia, Nauru, Peru,PE", ("AX", "PE")),
+                ('code,name AX,Aland "",Namibia "",Nauru PE,Peru', ("AX", "PE")),
+                ("id,name 248,Aland NA,Namibia NA,Nauru 604,Peru", (248, 604))]:
+            files = {"countries.csv": countries, "towns.csv": f"id,country 1,{one} 2,{two} 3,"}
+            for _ in self.both(files):
+                self.write({"towns.csv": f"id,country 1,{one} 2,{two} 3, 4,{two}"})
+                self.run_braid("refresh", "g")
+                self.assertEqual(self.rows(query), "1,Aland 2,Peru 4,Peru")
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import later_loads_test
-from xlsx_input_test import sheet
+from xlsx_input_test import DOLLARS, EUROS, sheet, styled
 
 REFRESH = ("--mode", "refresh")
 MERGE = ("--mode", "merge")
@@ -93,9 +93,52 @@ class Readings(ValuesCase):
 
     def test_prices_and_evident_decimal_commas_stay_numbers(self) -> None:
         for cells, wanted in [(["3.10", "12.25", "4.5"], [3.1, 12.25, 4.5]),
+                              (["9.50", "9.5", "12"], [9.5, 9.5, 12]),
+                              (["3.10", "3.9", "3.05"], [3.1, 3.9, 3.05]),
+                              (["4.10", "4.1", "4.50"], [4.1, 4.1, 4.5]),
                               (["38,40", "3,05"], [38.4, 3.05])]:
             self.init(table(cells))
+            self.load(table(cells), *REFRESH)
             self.assertEqual(self.values(), wanted)
+        self.init(table(["3.10", "3.9"], name="price"))
+        self.assertEqual(self.values("price"), [3.1, 3.9])
+
+    def test_versions_keep_their_last_zero(self) -> None:
+        for cells in ["3.9", "3.10"], ["2.7", "3.10", "3.11"], ["1.20", "1.19", "1.8"]:
+            for _ in self.graphs(table(cells)):
+                self.assertEqual(self.values(), cells)
+
+    def test_later_versions_in_a_column_of_floats_are_refused(self) -> None:
+        for suffix in "csv", "jsonl", "xlsx":
+            later = table(["3.1", "3.10"], suffix, first=2)
+            for is_schemaless in self.both(table(["3.9"])):
+                remedy = ["--rename", "x=x:string"] if is_schemaless else ["--infer"]
+                self.assertIn(remedy[-1], self.load(later, fails=True))
+                self.load(later, *remedy)
+                self.assertEqual(self.values()[1:], ["3.1", "3.10"])
+
+    def test_the_text_of_a_sheet_is_read_like_csv(self) -> None:
+        for cells, wanted in [(["1.200,5", "1.500", 3], [1200.5, 1500, 3]),
+                              (["02/01/2026", "31/01/2026"], ["2026-01-02", "2026-01-31"]),
+                              (["1.500", "2.250"], ["1.500", "2.250"]), (["007", "8"], ["007", "8"])]:
+            for _ in self.graphs(table(cells, "xlsx")):
+                self.assertEqual(self.values(), wanted)
+
+    def test_ambiguous_text_in_a_later_sheet_is_refused(self) -> None:
+        later = table([3, "1.500"], "xlsx")
+        for _ in self.graphs(table([3, 1400], "xlsx")):
+            self.assertIn("--decimal-mark", self.load(later, *REFRESH, fails=True))
+            self.load(later, *REFRESH, "--decimal-mark", ",")
+            self.assertEqual(self.values(), [3, 1500])
+
+    def test_the_format_of_a_sheet_gives_the_unit(self) -> None:
+        for _ in self.graphs(table([styled(5, EUROS)], "xlsx")):
+            for later in table([styled(6, DOLLARS)], "xlsx", first=2), table(["$6"], first=2):
+                self.assertIn("amounts in EUR", self.load(later, fails=True))
+            self.load(table(["€7"], first=2))
+            self.assertEqual(self.values(), [5, 7])
+        for _ in self.graphs(table([styled(1.5, "0%")], "xlsx")):
+            self.assertIn("percent sign", self.load(table([15], first=2), fails=True))
 
     def test_three_decimals_between_semicolons_need_the_mark(self) -> None:
         for cell, with_comma in ("1.234", 1234), ("1,234", 1.234):
@@ -181,9 +224,17 @@ class Plans(ValuesCase):
             self.load(table(cells), *REFRESH)
             self.assertEqual(self.values(), cells)
 
+    def test_the_stored_text_of_a_sheet_stays_text(self) -> None:
+        self.new_folder()
+        self.run_braid("init", "g", "--schemaless")
+        self.load(table(["a", "7"], "xlsx"), "--type", "Item")
+        self.load(table(["9.50"], "xlsx", first=3), "--type", "Item")
+        self.assertEqual(self.values(), ["a", "7", "9.50"])
+
     def test_a_column_that_is_stored_as_numbers_stays_numbers(self) -> None:
         self.plain(table(["3.1", "3.9"]))
-        self.load(table(["3.1", "3.10"]), *REFRESH)
+        self.assertIn("x=x:double", self.load(table(["3.1", "3.10"]), *REFRESH, fails=True))
+        self.load(table(["3.1", "3.10"]), *REFRESH, "--rename", "x=x:double")
         self.assertEqual(self.values(), [3.1, 3.1])
 
 

@@ -62,7 +62,7 @@ class Xlsx(TableSetCase):
         self.write(["id", "price"], [1, styled(5, DOLLARS)], [2, styled(6, EUROS)])
         self.create("schemaless", rows=None)
         error = self.refused("type_error", "load --data a.xlsx")
-        self.assertIn("amounts in $ and in €", error["message"])
+        self.assertIn("amounts in $ and in EUR", error["message"])
         self.braid("load --data a.xlsx --rename price=price:double")
         self.assertEqual(self.query("MATCH (n) RETURN sum(n.price)"), [(11,)])
 
@@ -92,12 +92,14 @@ class Xlsx(TableSetCase):
         self.assertEqual(self.warnings_of("a.xlsx"), [("missing_values", "flag")])
         self.assert_stored("k,x,code,flag", [(1, 2.0, "00501", True), (2000, 0.25, "A-1234", None)])
 
-    def test_doubtful_text_is_pointed_out(self):
+    def test_dates_that_a_spreadsheet_may_have_swapped_stay_apart_from_text(self):
+        self.write(["k", "day"], [1, styled(45293, 14)], [2, "31/01/2024"])  # 2 January
+        self.assertEqual(self.warnings_of("a.xlsx"), [("mixed_values", "day")])
+        self.assert_stored("k,day", [(1, "2024-01-02"), (2, "31/01/2024")])
+
+    def test_text_is_converted_and_doubtful_rows_are_pointed_out(self):
         self.write(["k", "price", "day"], ["A", "9.50", "31/01/2024"], ["Total", "100.00"])
-        self.assertEqual(self.warnings_of("a.xlsx --dry-run"), [
-            ("stored_as_text", "day"), ("stored_as_text", "price"), ("total_row", "")])
-        self.braid("load --no-infer --data a.xlsx --rename price=price:double "
-                   "--rename day=day:date")
+        self.assertEqual(self.warnings_of("a.xlsx"), [("total_row", "")])
         self.assert_stored("price,day", [(9.5, "2024-01-31"), (100.0, None)])
         self.write(["a", "b"])
         self.assertEqual(self.warnings_of("a.xlsx"), [("header", "")])

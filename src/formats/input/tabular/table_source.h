@@ -26,7 +26,7 @@ struct Cell {
     kAbsent,  ///< a member that this JSON object does not have
     kNull,
     kText,    ///< an unquoted CSV field
-    kQuoted,  ///< a quoted CSV field, unescaped
+    kQuoted,  ///< a quoted CSV field, unescaped, or the text cell of a sheet
     kString,  ///< a string of a format that has types, unescaped
     kJson,    ///< the text of a JSON number, boolean, array or object
     kValue,   ///< any other value of Parquet or Arrow
@@ -55,6 +55,10 @@ struct Column {
   bool has_commas = false;
   /// Some of the first values are written like money, so (5) and 5- are negative numbers.
   bool has_money = false;
+  /// It has the text cells of a sheet, which are kQuoted. Its other cells are kValue.
+  bool has_sheet_text = false;
+  /// The unit that the number format of a sheet gives its kValue cells, as WrittenAmount::unit.
+  std::string format_unit = {};
   /// The value comes from the name of a directory.
   bool is_partition = false;
   /// Its cells are null, whatever the file holds (Input::skips_bulky_values).

@@ -93,6 +93,11 @@ void fit_to_column(const Column& column, Value& value) {
   }
 }
 
+bool is_blank_value(const Value& value) {
+  if (const auto* const text = value.as<std::string>()) return base::trim_blanks(*text).empty();
+  return value.is_null();
+}
+
 class RowsChunk final : public Chunk {
  public:
   RowsChunk(const Columns& columns, std::vector<ValueRow> rows)
@@ -111,7 +116,8 @@ class RowsChunk final : public Chunk {
       const Value& value = source.values[i];
       Cell& cell = row.cells[i];
       if (value.is<std::string>() && value.tag() == Value::Tag::kNone) {
-        cell = {.kind = Cell::Kind::kString, .text = *value.as<std::string>()};
+        cell = {.kind = columns_[i].has_sheet_text ? Cell::Kind::kQuoted : Cell::Kind::kString,
+                .text = *value.as<std::string>()};
         if (columns_[i].restore) cell.value = value;
       } else {
         cell = {.kind = value.is_null() ? Cell::Kind::kNull : Cell::Kind::kValue, .value = value};
@@ -158,6 +164,7 @@ class RowsSource final : public TableSource {
       is_at_end_ = !has_row;
       if (is_at_end_) break;
       bytes += sizeof row + (columns_.size() * sizeof(Value));
+      if (!row.fault && std::ranges::all_of(row.values, is_blank_value)) continue;
       for (std::size_t i = 0; i < columns_.size(); ++i) {
         fit_to_column(columns_[i], row.values[i]);
         if (const auto* const text = row.values[i].as<std::string>()) bytes += text->size();

@@ -31,6 +31,10 @@ class ValueTally {
  public:
   void add(const Value& value, std::uint64_t line, const ValueOptions& options);
   bool is_empty() const { return kinds_ == 0; }
+  /// Whether some value is text that does not mean a missing value.
+  bool has_text() const { return text_.line != 0; }
+  /// Whether all such text spells dates in a form other than ISO 8601.
+  bool has_local_dates() const { return has_text() && spells_dates_; }
   /// The type that holds all values. Nothing if there are none, or if all are text.
   std::optional<columnar::ScalarKind> kind() const;
   /// Warns of the values that source_of_rows() or the type will change.
@@ -74,7 +78,7 @@ std::string table_source_name(const std::string& file, std::string table);
 std::string quoted_names(const std::vector<std::string>& names);
 
 /// `next` fills an empty row with one value for each column, or returns false at the end.
-/// `input` outlives the result.
+/// Blank rows are skipped. `input` outlives the result.
 std::unique_ptr<TableSource> source_of_rows(const Input& input, Columns columns,
                                             std::function<Result<bool>(ValueRow&)> next);
 

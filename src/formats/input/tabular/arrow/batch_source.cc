@@ -15,6 +15,7 @@
 #include "formats/input/tabular/arrow/plain_cells.h"
 #include "formats/input/tabular/arrow/scalars.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/nested_members.h"
 
 namespace braid::tabular::arrow {
 namespace {
@@ -157,6 +158,8 @@ struct Selection {
   std::vector<Origin> origins = {};
   /// If it is set, it gives the last column.
   std::optional<RangeIndex> range = {};
+  /// A row that looks blank may then have a value.
+  bool has_unread = false;
 };
 
 void add_range_index(const BatchReader& reader, const InputOptions& options,
@@ -212,6 +215,13 @@ class BatchChunk final : public Chunk {
   const Columns& columns() override { return selection_.columns; }
 
   Result<bool> next(Row& row) override {
+    for (;;) {
+      Result<bool> has_row = read_row(row);
+      if (!has_row || !*has_row || selection_.has_unread || !is_blank(row)) return has_row;
+    }
+  }
+
+  Result<bool> read_row(Row& row) {
     if (index_ == end_) return false;
     if (plain_.empty()) find_plain_columns();
     row.cells.resize(scratch_.size());
@@ -241,6 +251,8 @@ class BatchChunk final : public Chunk {
 
   std::optional<table::CellColumn> copy_column(std::size_t column) override {
     if (plain_.empty()) find_plain_columns();
+    if (!has_blank_row_) has_blank_row_ = find_blank_row();
+    if (*has_blank_row_) return std::nullopt;
     if (plain_[column].is_usable()) return plain_[column].copy(begin_, end_);
     table::CellColumn cells;
     const bool is_range = selection_.range && column + 1 == plain_.size();
@@ -307,6 +319,24 @@ class BatchChunk final : public Chunk {
     }
   }
 
+  bool find_blank_row() {
+    Cell cell;
+    for (std::uint64_t row = begin_; row < end_; ++row) {
+      bool has_value = false;
+      for (std::size_t i = 0; i < plain_.size() && !has_value; ++i) {
+        if (plain_[i].is_usable()) {
+          plain_[i].read(row, cell);
+        } else {
+          CellDecoder decoder(selection_.row_bytes_max);
+          has_value = decode(decoder, i, row, cell) != Fault::kNone;
+        }
+        has_value = has_value || !is_blank(cell);
+      }
+      if (!has_value) return true;
+    }
+    return false;
+  }
+
   Error in_cell(const Error& error, std::size_t column, const Row& row) const {
     const std::string& name = selection_.columns[column].name;
     return error.prefixed(fmt::format("column `{}`", name))
@@ -347,6 +377,7 @@ class BatchChunk final : public Chunk {
   std::vector<std::string> scratch_;
   std::vector<PlainCells> plain_;
   std::size_t plain_bytes_ = 0;
+  std::optional<bool> has_blank_row_;
 };
 
 /// Whether the cells can be much larger than their buffers.
@@ -427,10 +458,12 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
   const std::vector<Field>& fields = reader->fields();
   Selection selection = {.file = input.name, .row_bytes_max = input.record_bytes_max};
   const SkippedFields skipped(fields, input.options);
+  const NamedColumns named = NamedColumns::of(input);
   std::vector<bool> is_needed(fields.size());
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const Field& field = fields[i];
-    if (skipped.contains(field.name)) {
+    const bool has_members = named.has_member_of(field.name);
+    if (skipped.contains(field.name) && !has_members) {
       selection.columns.push_back({.name = field.name});
       selection.origins.emplace_back();
       continue;
@@ -444,8 +477,8 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
     }
     const auto type = property_type_of(value_field(field));
     selection.columns.push_back({.name = field.name, .type = type, .values = input.options.values});
-    if (input.skips_bulky_values && type && is_bulky(*type)) {
-      selection.columns.back().is_unread = true;
+    if (input.skips_bulky_values && type && is_bulky(*type) && !has_members) {
+      selection.columns.back().is_unread = selection.has_unread = true;
       selection.origins.emplace_back();
       continue;
     }
@@ -463,7 +496,8 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
   add_range_index(*reader, input.options, skipped, selection);
   if (const Status started = reader->start(is_needed); !started)
     return naming_file(started.error(), input.name);
-  return std::make_unique<BatchSource>(std::move(reader), std::move(selection), input);
+  return with_nested_members(
+      std::make_unique<BatchSource>(std::move(reader), std::move(selection), input), input);
 }
 
 Error invalid_file(std::string_view format, std::string_view cause) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -135,6 +136,28 @@ Trial try_delimiter(const Sample& sample, char delimiter, const std::set<std::st
   return trial;
 }
 
+/// Whether the delimiter of `trial` only occurs in values, as in `AU;ID;TO`. That of `rival` then
+/// gives most rows one width, and gives it to the row that `trial` would take for the header.
+bool is_refuted(const Trial& trial, const Trial& rival) {
+  if (trial.rows.empty() || rival.agreeing * 2 <= rival.rows.size()) return false;
+  const auto header = trial.matches > 0
+                          ? trial.rows.begin() + static_cast<std::ptrdiff_t>(trial.best)
+                          : std::ranges::find(trial.rows, trial.fields, &SampledRow::fields);
+  if (header == trial.rows.end()) return false;
+  const auto same = std::ranges::find(rival.rows, header->offset, &SampledRow::offset);
+  const auto fits_rival = [&](const SampledRow& row) {
+    return row.fields == rival.fields && !row.is_comment();
+  };
+  if (same == rival.rows.end() || !fits_rival(*same)) return false;
+  const auto fitting = std::count_if(header + 1, trial.rows.end(), [&](const SampledRow& row) {
+    return row.fields >= header->filled && row.filled <= header->fields;
+  });
+  const bool is_below_rivals_header =
+      same != rival.rows.begin() && fits_rival(*(same - 1)) && header != trial.rows.begin() &&
+      std::any_of(trial.rows.begin(), header, [](const auto& row) { return row.fields == 1; });
+  return is_below_rivals_header || fitting * 2 < trial.rows.end() - header - 1;
+}
+
 class LayoutDetector {
  public:
   LayoutDetector(const Sample& sample, const Input& input, const Series* series,
@@ -231,20 +254,26 @@ class LayoutDetector {
       return;
     }
     const bool is_tsv = input_.name.find(".tsv") != std::string::npos;
+    std::vector<Trial> trials;
+    for (const char delimiter : {is_tsv ? '\t' : ',', is_tsv ? ',' : '\t', ';', '|'}) {
+      if (trials.empty() || sample_.text.find(delimiter) != std::string_view::npos)
+        trials.push_back(try_delimiter(sample_, delimiter, expected_));
+    }
     const auto score = [&](const Trial& trial) {
+      const bool is_possible = std::ranges::none_of(trials, [&](const Trial& rival) {
+        return rival.delimiter != trial.delimiter && is_refuted(trial, rival);
+      });
       const bool has_names = trial.matches >= 2 || (trial.matches == 1 && trial.best == 0);
-      return std::tuple(has_names ? trial.matches : 0, trial.fields == options_.columns.size(),
+      return std::tuple(is_possible, has_names ? trial.matches : 0, trial.fields == options_.columns.size(),
                         trial.agreeing, trial.delimiter == '\t');
     };
-    trial_ = try_delimiter(sample_, is_tsv ? '\t' : ',', expected_);
+    trial_ = trials.front();
     bool is_tied = false;
-    for (const char delimiter : {is_tsv ? ',' : '\t', ';', '|'}) {
-      if (sample_.text.find(delimiter) == std::string_view::npos) continue;
-      Trial other = try_delimiter(sample_, delimiter, expected_);
+    for (const Trial& other : std::span(trials).subspan(1)) {
       if (other.matches > 0 && other.best == 0 && other.rows[0].fields == 1) continue;
       if ((other.agreeing == 0 && other.matches < 2) || score(other) < score(trial_)) continue;
       is_tied = score(other) == score(trial_);
-      if (!is_tied || other.fields >= trial_.fields) trial_ = std::move(other);
+      if (!is_tied || other.fields >= trial_.fields) trial_ = other;
     }
     if (is_tied) {
       warn("delimiter", trial_.rows[0],

@@ -126,6 +126,52 @@ class JsonWalker {
   const GraphBuilder& out_;
 };
 
+constexpr std::size_t kMembersMax = 1'024;
+
+void add_member_name(const std::string& name, std::vector<std::string>& names) {
+  if (names.size() <= kMembersMax && std::ranges::count(names, name) == 0) names.push_back(name);
+}
+
+/// Takes the value of a member. Returns whether it is an array that begins with an object.
+Result<bool> outline_value(JsonWalker& json, const std::string& path, int depth,
+                           ObjectMembers& out) {
+  if (json.is_at('{') && depth > 0) {
+    BRAID_TRY(json.for_each([&](const std::string& name) -> Result<bool> {
+      BRAID_TRY(outline_value(json, path + '.' + name, depth - 1, out));
+      return true;
+    }));
+    return false;
+  }
+  if (json.is_at('{') || (json.is_at('[') && path.empty())) {
+    BRAID_TRY(json.skip_value());
+    return false;
+  }
+  if (!json.is_at('[')) {
+    BRAID_ASSIGN(const std::string_view text, json.take_value());
+    if (path == "type") out.type = text;
+    if (text != "null") add_member_name(path, out.scalars);
+    return false;
+  }
+  std::optional<bool> has_rows;
+  const auto note_member = [&](const std::string& name) -> Result<bool> {
+    add_member_name(name, out.first_row);
+    BRAID_TRY(json.take_value());
+    return true;
+  };
+  BRAID_TRY(json.for_each([&](const std::string&) -> Result<bool> {
+    const bool is_first_row = !has_rows && json.is_at('{') && out.arrays.empty();
+    if (!has_rows) has_rows = json.is_at('{');
+    if (is_first_row) {
+      BRAID_TRY(json.for_each(note_member));
+    } else {
+      BRAID_TRY(json.take_value());
+    }
+    return true;
+  }));
+  if (has_rows != false) add_member_name(path, has_rows ? out.arrays : out.empty_arrays);
+  return has_rows.value_or(false);
+}
+
 /// `owner`: the member that holds this object; empty for the outermost.
 Status outline_members(JsonWalker& json, const std::string& owner, GraphBuilder& out,
                        NodeLinkOutline& outline) {
@@ -255,25 +301,13 @@ class NodeLinkRow {
 
 Result<ObjectMembers> members_of_object(const std::shared_ptr<const env::Spool>& text,
                                         const Input& input) {
-  constexpr std::size_t kMembersMax = 1'024;
   load::Warnings unused;
   const GraphBuilder errors(input, unused);
   JsonWalker json(text, {}, errors);
   ObjectMembers members;
   const Status read = json.for_each([&](const std::string& name) -> Result<bool> {
-    std::optional<bool> is_table;
-    const auto skip_row = [&](const std::string&) -> Result<bool> {
-      if (!is_table) is_table = json.is_at('{') && !name.empty();
-      BRAID_TRY(json.take_value());
-      return true;
-    };
-    if (json.is_at('[')) {
-      BRAID_TRY(json.for_each(skip_row));
-    } else {
-      BRAID_TRY(json.skip_value());
-    }
-    auto& names = is_table.value_or(false) ? members.tables : members.others;
-    if (std::ranges::count(names, name) == 0) names.push_back(name);
+    BRAID_ASSIGN(const bool is_table, outline_value(json, name, kRowsDepthMax, members));
+    add_member_name(name, is_table ? members.tables : members.others);
     return members.tables.size() + members.others.size() <= kMembersMax;
   });
   if (!read && read.error().detail("line") == nullptr) return read.error();
@@ -295,6 +329,16 @@ load::ByteSource bytes_of_spool(std::shared_ptr<const env::Spool> spool, const I
              char* out, std::size_t size) mutable -> Result<std::size_t> {
     BRAID_TRY(poll());
     return held->read(offset, out, size);
+  };
+}
+
+load::ByteSource counted_bytes_of_spool(std::shared_ptr<const env::Spool> spool,
+                                        const Input& input) {
+  return [read = bytes_of_spool(std::move(spool), input), count = input.count_chunk_bytes](
+             char* out, std::size_t size) {
+    Result<std::size_t> got = read(out, size);
+    if (got) count(*got);
+    return got;
   };
 }
 

@@ -24,11 +24,23 @@ struct NodeLinkOutline {
   bool is_array = false;
 };
 
+/// How many further objects may stand between the outermost one and an array of rows.
+inline constexpr int kRowsDepthMax = 2;
+
 /// The names of the members of an object.
 struct ObjectMembers {
   /// Arrays that begin with an object.
   std::vector<std::string> tables;
   std::vector<std::string> others;
+  /// The paths of members, also of nested objects: the arrays that begin with an object, the arrays
+  /// without elements, and the strings and numbers.
+  std::vector<std::string> arrays;
+  std::vector<std::string> empty_arrays;
+  std::vector<std::string> scalars;
+  /// The members of the first object in `arrays`.
+  std::vector<std::string> first_row;
+  /// The text of the member `type`, by which GeoJSON says what it is.
+  std::string type;
 };
 
 /// Empty unless the text is one well-formed object with at most 1,024 members.
@@ -39,6 +51,9 @@ Result<ObjectMembers> members_of_object(const std::shared_ptr<const env::Spool>&
 Result<std::shared_ptr<const env::Spool>> spool_input(Input& input);
 load::ByteSource bytes_of_spool(std::shared_ptr<const env::Spool> spool, const Input& input,
                                 std::uint64_t offset = 0);
+/// The same from the start, for a table. It reports them to Input::count_chunk_bytes.
+load::ByteSource counted_bytes_of_spool(std::shared_ptr<const env::Spool> spool,
+                                        const Input& input);
 
 /// Returns false if more text follows the object. Gives the direction, and the members that are
 /// left out, to `out`. After an error, `outline` has what was found before it.

@@ -403,6 +403,19 @@ class Classifier {
 
 }  // namespace
 
-Status classify_types(Survey& survey) { return Classifier(survey).run(); }
+Status classify_types(Survey& survey) {
+  // Only the columns that were left unread can tell whether a row without other values is blank.
+  for (const TypeSurvey& type : survey.types) {
+    const auto has_gaps = [&](const ColumnSurvey& column) {
+      return column.is_unread ||
+             column.profile.value_count() < type.rows + column.values.empty_count();
+    };
+    if (!type.is_edge && type.ids.count() < type.rows &&
+        std::ranges::any_of(type.columns, &ColumnSurvey::is_unread) &&
+        std::ranges::all_of(type.columns, has_gaps))
+      survey.revisions.doubt_declared_types();
+  }
+  return survey.revisions.is_pending ? Unit{} : Classifier(survey).run();
+}
 
 }  // namespace braid::tabular::infer

@@ -370,7 +370,11 @@ bool give_key(const TypeSurvey& type, const Tuple& tuple, TypeSurvey& target) {
         values.count_shared(column.values) > 0)
       target.key = &column;
   }
-  return target.is_key_fixed = target.key != nullptr || target.ids.count() > 0;
+  target.is_key_fixed = target.key != nullptr || target.ids.count() > 0;
+  return target.is_key_fixed || std::ranges::any_of(target.columns, [&](const auto& column) {
+           return &column.values != &values && !can_be_key(target, column) &&
+                  can_be_target(target, column) && values.count_shared(column.values) > 0;
+         });
 }
 
 Status add_given_reference(Survey& survey, TypeSurvey& type, const Tuple& tuple,
@@ -403,7 +407,8 @@ Status add_given_reference(Survey& survey, TypeSurvey& type, const Tuple& tuple,
   };
   for (const ColumnSurvey& other : target->columns) {
     if (added.is_by_column || has_values(target->id_values()) || &other == &column ||
-        !other.is_text() || !can_be_key(*target, other) || !has_values(other.values))
+        (!other.is_text() && can_be_key(*target, other)) || !can_be_target(*target, other) ||
+        (!other.is_text() && key_name_rank(*target, other.field) == 0) || !has_values(other.values))
       continue;
     added.key = &other;
     added.is_by_column = true;

@@ -265,9 +265,10 @@ class TypeConnector {
                        "; if it does not, name the columns with <columns>"_refs,
                    column.file, column.field.column);
     }
-    reference.is_by_column = reference.key != target.key && target.is_key_fixed;
+    const bool has_gaps = reference.key != nullptr && !can_be_key(target, *reference.key);
+    reference.is_by_column = reference.key != target.key && (target.is_key_fixed || has_gaps);
     if (!reference.is_by_column) target.key = reference.key;
-    target.is_key_fixed = true;
+    if (!reference.is_by_column || !has_gaps) target.is_key_fixed = true;
     return true;
   }
 

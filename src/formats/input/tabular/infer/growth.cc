@@ -317,7 +317,7 @@ class SchemaGrower {
     if (schema::guess_word(own) == word && column.misfit.empty()) return Unit{};
     // The rows were not compared if the name of their type was settled later.
     const bool needs_change = column.guessed == &property
-                                  ? !column.misfit.empty()
+                                  ? !column.misfit.empty() || column.profile.has_versions()
                                   : schema::guess_word(wider_type(property.type, own)) != word;
     if (!needs_change && (!type.is_stored || stored.is_key_member(index))) return Unit{};
     BRAID_TRY(survey_.poll());

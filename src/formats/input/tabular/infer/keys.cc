@@ -51,7 +51,8 @@ bool is_flawed_key(const TypeSurvey& type, const ColumnSurvey& column) {
   if (!may_hold_ids(column)) return false;
   if (key_name_rank(type, column.field) >= kCertainKeyRank)
     return column.values.distinct() * 2 > type.rows;
-  return &column == &type.columns.front() && column.values.distinct() * 10 >= type.rows * 9;
+  return (&column == &type.columns.front() || (column.is_text() && can_be_target(type, column))) &&
+         is_nearly_complete(type, column);
 }
 
 }  // namespace
@@ -112,6 +113,19 @@ bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column) {
   const columnar::PropertyType held = column.profile.type();
   return may_hold_ids(column) || (held.shape == columnar::Shape::scalar &&
                                   held.kind == columnar::ScalarKind::date && !type.has_records);
+}
+
+bool can_be_target(const TypeSurvey& type, const ColumnSurvey& column) {
+  if (can_be_key(type, column)) return true;
+  const ValueSet& values = column.values;
+  if (!may_hold_ids(column) || values.size() == 0) return false;
+  // The empty string and words such as NA may repeat.
+  const std::uint64_t missing = column.is_text() ? values.empty_count() : 0;
+  return !values.has_duplicates() || values.size() + missing == column.profile.value_count();
+}
+
+bool is_nearly_complete(const TypeSurvey& type, const ColumnSurvey& column) {
+  return column.values.distinct() * 10 >= type.rows * 9;
 }
 
 const ColumnSurvey* later_id_of(const TypeSurvey& type) {

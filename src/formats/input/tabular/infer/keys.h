@@ -28,6 +28,10 @@ bool may_have_role(const HeaderField& field);
 /// Whether it holds the row numbers that are left in a filtered data frame.
 bool is_frame_index(const ColumnSurvey& column);
 bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column);
+/// Whether a foreign key can refer to it. Unlike a key, it may have missing values.
+bool can_be_target(const TypeSurvey& type, const ColumnSurvey& column);
+/// Whether at least nine in ten rows have a value of their own.
+bool is_nearly_complete(const TypeSurvey& type, const ColumnSurvey& column);
 /// A unique column that is named like an id and is not the first, such as `placeid`. May be null.
 const ColumnSurvey* later_id_of(const TypeSurvey& type);
 /// Whether all other columns are measures, so that no second row can be expected for a time.

@@ -23,16 +23,22 @@ constexpr std::uint64_t kTellingSet = 5;
 /// A wide table may have thousands of unique columns, and each other column is compared with them.
 constexpr std::size_t kTargetColumnsMax = 64;
 
-/// For each type, its key and its first other unique columns, in their order.
+/// For each type, its key and its first other unique columns. Those with missing values come last.
 using TargetColumns = std::vector<std::vector<const ColumnSurvey*>>;
 
-TargetColumns target_columns_of(const Survey& survey) {
+/// The endpoints of a table of edges refer to keys, which have no missing values.
+TargetColumns target_columns_of(const Survey& survey, bool is_for_edges) {
   TargetColumns all;
   for (const TypeSurvey& type : survey.types) {
     std::vector<const ColumnSurvey*>& own = all.emplace_back();
     if (type.is_edge) continue;
     for (const ColumnSurvey& column : type.columns) {
       if (&column == type.key || (own.size() < kTargetColumnsMax && can_be_key(type, column)))
+        own.push_back(&column);
+    }
+    for (const ColumnSurvey& column : type.columns) {
+      if (!is_for_edges && &column != type.key && own.size() < kTargetColumnsMax &&
+          !can_be_key(type, column) && can_be_target(type, column))
         own.push_back(&column);
     }
   }
@@ -76,7 +82,8 @@ class ReferenceFinder {
           continue;
         if (survey_.table_of(other).source != table.source && table.options.table.empty()) continue;
         for (const ColumnSurvey& target : other.columns) {
-          if (key.referenced == std::vector{target.field.column} && can_be_key(other, target))
+          if (key.referenced == std::vector{target.field.column} &&
+              (is_for_edges_ ? can_be_key(other, target) : can_be_target(other, target)))
             return Reference{&column_, i, &target, Evidence::kDeclared};
         }
       }
@@ -142,7 +149,11 @@ class ReferenceFinder {
 
  private:
   static bool is_main_column(const TypeSurvey& other, const ColumnSurvey* key) {
-    return key == other.key || (other.key == nullptr && key == &other.columns.front());
+    if (key == other.key || (other.key == nullptr && key == &other.columns.front())) return true;
+    // It would be the key if no value were missing.
+    return key != nullptr && !can_be_key(other, *key) &&
+           key_name_rank(other, key->field) >
+               (other.key == nullptr ? 1 : key_name_rank(other, other.key->field));
   }
 
   /// A column such as customer_id that has no value yet gives edges in later loads.
@@ -169,7 +180,7 @@ class ReferenceFinder {
     const TypeSurvey& other = survey_.types[index];
     if (column_.elements.count_shared(other.id_values()) > 0) return other.key;
     for (const ColumnSurvey* const each : targets_[index]) {
-      if (each != &column_ && can_be_key(other, *each) &&
+      if (each != &column_ && can_be_target(other, *each) &&
           (each->is_text() || key_name_rank(other, each->field) > 0) &&
           column_.elements.share_in(each->values) >= kNamedShare)
         return each;
@@ -292,6 +303,10 @@ class ReferenceFinder {
       return;
     const std::optional<Evidence> evidence = evidence_for(other, key, ids, share);
     if (!evidence) return;
+    // A column with few values is often unique by chance.
+    if (key != nullptr && key != other.key && !can_be_key(other, *key) &&
+        *evidence < (is_nearly_complete(other, *key) ? Evidence::kValues : Evidence::kName))
+      return;
     const bool names_type = ends_with_type(stem_of(name_), other, true);
     const Rank rank(*evidence, names_type ? other.source_name.size() : 0,
                     column_.field.is_unnamed && !column_.is_text() ? 1.0 : share,
@@ -330,7 +345,7 @@ std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type, b
     return table.source == survey.table_of(type).source && !table.info.foreign_keys.empty();
   });
   const std::set<std::string> planned = planned_column_keys(type.plan);
-  const TargetColumns targets = target_columns_of(survey);
+  const TargetColumns targets = target_columns_of(survey, is_for_edges);
   for (ColumnSurvey& column : type.columns) {
     if (!column.is_property || planned.contains(column.field.key)) continue;
     if (column.is_tracked && !survey.poll()) break;

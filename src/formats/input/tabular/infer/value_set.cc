@@ -27,6 +27,7 @@ void ValueSet::add(std::string_view text) {
   constexpr std::uint64_t kOddFactor = 0x9E3779B97F4A7C15;
   const std::uint64_t hash = base::xxh3_128(text).low;
   ++count_;
+  if (text.empty()) ++empty_count_;
   last_ = hash;
   sequence_ = sequence_ * kOddFactor + hash;
   if (hash > limit_) return;

@@ -25,6 +25,8 @@ class ValueSet {
   std::size_t memory_bytes() const { return hashes_.capacity() * sizeof(std::uint64_t); }
   /// How many values were added, with repetitions.
   std::uint64_t count() const { return count_; }
+  /// How many of them were the empty string.
+  std::uint64_t empty_count() const { return empty_count_; }
   /// Whether every value is the text of an I64.
   bool has_only_integers() const { return has_only_integers_; }
   bool has_integers() const { return least_ <= greatest_; }
@@ -61,6 +63,7 @@ class ValueSet {
   std::size_t sorted_ = 0;
   std::uint64_t limit_ = UINT64_MAX;
   std::uint64_t count_ = 0;
+  std::uint64_t empty_count_ = 0;
   std::uint64_t sequence_ = 0;
   std::uint64_t last_ = 0;
   double least_ = std::numeric_limits<double>::max();

@@ -32,6 +32,13 @@ class JsonChunk final : public Chunk {
   }
 
   Result<bool> next(Row& row) override {
+    for (;;) {
+      Result<bool> has_row = read_row(row);
+      if (!has_row || !*has_row || shape_ != JsonShape::kFlat || !is_blank(row)) return has_row;
+    }
+  }
+
+  Result<bool> read_row(Row& row) {
     row.cells.resize(columns().size());
     if (failure_) return *failure_;
     if (next_ == rows_.size()) return false;

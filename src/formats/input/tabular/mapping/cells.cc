@@ -35,6 +35,21 @@ std::string_view cell_id(const Cell& cell, std::string& buffer) {
   return is_plain_integer(number) ? number : text;
 }
 
+bool is_blank(const Cell& cell) {
+  if (cell.kind == Cell::Kind::kString) return base::trim_blanks(cell.text).empty();
+  if (cell.kind == Cell::Kind::kJson) return cell.text == "NaN";
+  if (cell.kind != Cell::Kind::kValue) return cell.kind <= Cell::Kind::kNull;
+  if (const auto* const number = cell.value.as<double>()) return std::isnan(*number);
+  if (const auto* const number = cell.value.as<float>()) return std::isnan(*number);
+  const auto* const text = cell.value.as<std::string>();
+  return cell.value.is_null() || (text != nullptr && base::trim_blanks(*text).empty());
+}
+
+bool is_blank(const Row& row) {
+  return !row.fault &&
+         std::ranges::all_of(row.cells, [](const Cell& cell) { return is_blank(cell); });
+}
+
 Status read_extended_cell(Cell& cell) {
   if (cell.kind == Cell::Kind::kJson && cell.text.empty()) cell.kind = Cell::Kind::kAbsent;
   if (!cell.text.starts_with('"') && cell.text.find("\"$") == std::string_view::npos) return Unit{};

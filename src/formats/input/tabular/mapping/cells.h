@@ -18,6 +18,10 @@ namespace braid::tabular {
 std::string_view cell_text(const Cell& cell, std::string& buffer);
 /// The same for an id, without the blanks around an unquoted integer or the ".0" after it.
 std::string_view cell_id(const Cell& cell, std::string& buffer);
+/// Whether it is missing, NaN or a string of blanks.
+bool is_blank(const Cell& cell);
+/// Whether the row has no fault and only such cells. Every reader skips these rows.
+bool is_blank(const Row& row);
 /// Makes a value of each cell that plain JSON would misread. Numbers keep their digits.
 Status read_extended_cell(Cell& cell);
 /// Whether the value has NaN or an infinity, at any depth.

@@ -133,6 +133,16 @@ bool may_be_number(std::string_view text) {
          (plain_number(text, '.') || plain_number(text, ','));
 }
 
+bool is_code_name(const HeaderField& field) {
+  return field.key == "id" || field.key.ends_with("code") || field.key.ends_with("section");
+}
+
+std::string final_zero_cause(std::string_view text, const HeaderField& field) {
+  return fmt::format(
+      "\"{}\" may be a version or code whose last zero matters; if it is a number, pass {}",
+      excerpt_of(text), declaring_option(field, "double"));
+}
+
 bool is_version_name(const HeaderField& field) {
   if (field.key.find("version") == std::string::npos) return false;
   std::vector<std::string> words = lower_words(field.name);
@@ -202,6 +212,7 @@ void ColumnProfile::declare(const HeaderField& field, const Column& column) {
   declared_ = !is_declared_ || declared_ == stated ? stated : std::nullopt;
   is_declared_ = true;
   has_untried_ = has_untried_ || column.is_unread;
+  if (format_unit_.empty()) format_unit_ = column.format_unit;
   fraction_sizes_.clear();  // another program may have written this table
   has_stated_type_ =
       has_stated_type_ || !field.declared.empty() || (stated && stated != columnar::PropertyType());
@@ -292,6 +303,8 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   }
   if (trusts_declared_ && add_declared(cell, field, line)) return;
   if (!has_stated_type_) written_.add(cell, field, column, line, candidates_);
+  if (!has_stated_type_ && !is_integer) versions_.add(cell, field, column, line);
+  if (values_ == 0) names_ = {.column = field.column, .name = field.name};
   if (++values_ > 1 && changes_nothing(cell, field)) {
     ++typed_values_;
     return;
@@ -432,7 +445,9 @@ bool ColumnProfile::is_doubtful(std::string_view text, const HeaderField& field,
   const bool may_be_list =
       column.comma == Column::Comma::kDoubtful && text.find(',') != std::string_view::npos;
   const bool is_version = candidate::is_version_name(field);
-  if (!may_be_list && !is_version && (column.values.decimal_mark == ',' || !has_padded_twin(text)))
+  if (!may_be_list && !is_version &&
+      (column.values.decimal_mark == ',' || !candidate::is_code_name(field) ||
+       !has_padded_twin(text)))
     return false;
   has_doubtful_number_ = true;
   if (is_version) {
@@ -441,10 +456,8 @@ bool ColumnProfile::is_doubtful(std::string_view text, const HeaderField& field,
   }
   outlier_ = {
       .kind = "doubtful_number",
-      .message = fmt::format(
-          "\"{}\" may be {}; if it is a number, pass {}", excerpt_of(text),
-          may_be_list ? "a list" : "a version or code whose last zero matters",
-          may_be_list ? "<decimal_mark ,>"_refs : candidate::declaring_option(field, "double")),
+      .message = may_be_list ? fmt::format("\"{}\" may be a list; if it is a number, pass <decimal_mark ,>"_refs, excerpt_of(text))
+                             : candidate::final_zero_cause(text, field),
       .line = line};
   return true;
 }
@@ -460,6 +473,15 @@ void ColumnProfile::add_date_number(const Cell& cell, const Column& column) {
 
 bool ColumnProfile::is_written() const { return !has_stated_type_ && written_.type(); }
 
+std::string ColumnProfile::unit() const {
+  if (is_written() && !written_.unit().empty()) return written_.unit();
+  return format_unit_.empty() || !columnar::is_numeric(type().kind) ? "" : format_unit_;
+}
+
+bool ColumnProfile::would_change_versions() const {
+  return (candidates_ & candidate::kScalars) == candidate::kFloat && has_versions();
+}
+
 columnar::PropertyType ColumnProfile::type() const {
   if (is_written()) return *written_.type();
   if (declared_) return *declared_;
@@ -468,7 +490,7 @@ columnar::PropertyType ColumnProfile::type() const {
   if (values_ > 0 && digit_dates_ == values_ && (candidates_ & candidate::kSigned) != 0)
     return candidate::type_at(
         candidate::first_of(has_digit_times_ ? candidate::kDateTime : candidate::kDate));
-  if (candidates_ == 0 || candidates_ == ~Candidates{0}) return {};
+  if (candidates_ == 0 || candidates_ == ~Candidates{0} || would_change_versions()) return {};
   const Candidates any_list = candidate::lists_of(candidate::kBool | candidate::kString);
   const bool lacks_elements = !is_stated_ && (candidates_ & any_list) == any_list;
   return candidate::type_at(
@@ -522,6 +544,13 @@ std::vector<load::Warning> ColumnProfile::warnings() const {
   if (lists_ > 0 && lists_ * 2 >= list_samples_ && type() == columnar::PropertyType())
     out.push_back(list_warning());
   if (declared_) return out;
+  if (const auto version = would_change_versions() ? versions_.find() : std::nullopt) {
+    out.push_back({.kind = "doubtful_number",
+                   .message = "the column is String because " +
+                              candidate::final_zero_cause(version->text, names_),
+                   .line = version->line});
+    return out;
+  }
   if (!warnings_.empty() && candidates_ != 0)
     std::ranges::copy(warnings_[candidate::first_of(candidates_)].all(), std::back_inserter(out));
   const load::Warning& plain = formatted_values_ > typed_values_ ? formatted_ : outlier_;

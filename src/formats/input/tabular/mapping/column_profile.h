@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "formats/input/tabular/mapping/header.h"
+#include "formats/input/tabular/mapping/version_numbers.h"
 #include "formats/input/tabular/mapping/written_values.h"
 #include "formats/input/tabular/python_literal.h"
 #include "formats/input/warnings.h"
@@ -57,13 +58,15 @@ class ColumnProfile {
   /// if the file declares the type, or if no suffix keeps all values.
   std::string declaration() const;
   /// The currency of its amounts, or kPercentUnit. It is empty unless type() is numeric.
-  std::string unit() const { return is_written() ? written_.unit() : std::string(); }
+  std::string unit() const;
   /// Whether type() comes from WrittenValues.
   bool is_written() const;
   /// Whether a mark such as - stands for a missing value.
   bool has_missing_marks() const { return has_missing_marks_; }
   /// Whether a value such as 3.10 or 38,40 may or may not be the number that it looks like.
-  bool has_doubtful_number() const { return has_doubtful_number_; }
+  bool has_doubtful_number() const { return has_doubtful_number_ || would_change_versions(); }
+  /// Whether the column has values such as 3.9 and 3.10, and no stated type.
+  bool has_versions() const { return !has_stated_type_ && versions_.find(); }
   /// Whether the values are all integers that could be dates written as YYYYMMDD[hhmmss[mmm]].
   bool may_be_dates() const { return values_ > 0 && date_numbers_ == values_; }
 
@@ -93,6 +96,8 @@ class ColumnProfile {
   /// Whether the text, which looks like a float, may be a list or a version instead.
   bool is_doubtful(std::string_view text, const HeaderField& field, const Column& column,
                    std::uint64_t line);
+  /// Whether only has_versions() keeps the values from being floats.
+  bool would_change_versions() const;
   /// Whether the table also has this number with more or fewer zeros at its end.
   bool has_padded_twin(std::string_view text);
   /// The types that the cell allows by its looks.
@@ -141,6 +146,11 @@ class ColumnProfile {
   /// The first value, if it may be a spreadsheet's date.
   load::Warning serial_;
   bool has_doubtful_number_ = false;
+  VersionNumbers versions_;
+  /// How an option names the column and its property.
+  HeaderField names_;
+  /// The first Column::format_unit.
+  std::string format_unit_;
   /// The lengths of the short fractions of this table, by their text without final zeros.
   std::map<std::string, std::size_t, std::less<>> fraction_sizes_;
   /// For each candidate.

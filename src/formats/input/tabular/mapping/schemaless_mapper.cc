@@ -184,7 +184,8 @@ class SchemalessMapper final : public InputMapper {
         !known_.units->settle({table_.header.has_endpoints(), label_of(table_), field.name})
              .empty();
     if (!has_numbers && (is_string ? profile.has_doubtful_number()
-                                   : profile.is_written() || profile.has_missing_marks())) {
+                                   : profile.is_written() || profile.has_missing_marks() ||
+                                         first.columns()[column].has_sheet_text)) {
       BRAID_TRY(sample_stored(first));
       const Value stored = stored_value(field);
       if (!is_string && stored.is<std::string>() && is_text(stored)) {

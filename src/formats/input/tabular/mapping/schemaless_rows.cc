@@ -23,6 +23,7 @@
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/units.h"
+#include "formats/input/tabular/mapping/version_numbers.h"
 #include "storage/schema/schemaless.h"
 
 namespace braid::tabular {
@@ -50,6 +51,7 @@ class SchemalessRows {
         columns_(columns),
         warnings_(warnings),
         units_(table.units),
+        versions_(columns.size()),
         id_space_(header_.space_of(table.id)),
         from_space_(header_.endpoint_space(true)),
         to_space_(header_.endpoint_space(false)) {}
@@ -57,7 +59,7 @@ class SchemalessRows {
   Status run(Chunk& chunk, const MappedRows& out) {
     for (bool is_first = true;; is_first = false) {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
-      if (!has_row) return Unit{};
+      if (!has_row) return check_versions();
       if (header_.skips(row_)) continue;
       const std::optional<Error> fault = row_.fault ? row_.fault : convert();
       if (is_first && !fault && take_columns(chunk, out)) return Unit{};
@@ -67,6 +69,12 @@ class SchemalessRows {
 
  private:
   using Problem = std::optional<load::ValueProblem>;
+
+  Status check_versions() const {
+    for (const std::size_t column : table_.properties)
+      BRAID_TRY(refuse_versions(versions_[column], header_.fields[column], false));
+    return Unit{};
+  }
 
   Error fault_at(std::size_t column, const load::ValueProblem& problem) const {
     return cell_error(table_.file, row_, header_.fields[column].column, row_.cells[column],
@@ -259,10 +267,13 @@ class SchemalessRows {
       if (const Problem problem = is_read ? Problem() : read_property(column, value = Value()))
         return fault_at(column, *problem);
       if (is_read || (!columns_[column].is_partition && is_plain(cell, value))) ++plain_count;
-      if (value.is<std::string>() || !units_.applies_to(cell) || names_.empty()) continue;
+      if (value.is<double>() && field.declared.empty() && !columns_[column].restore)
+        versions_[column].add(cell, field, columns_[column], row_.line);
+      if (value.is<std::string>() || !units_.applies_to(cell, columns_[column]) || names_.empty())
+        continue;
       const bool is_guess = field.declared.empty() && table_.planned.contains(column);
       if (const Problem problem =
-              units_.check(column, name_of(column), field, cell, value, is_guess))
+              units_.check(column, name_of(column), field, columns_[column], cell, value, is_guess))
         return fault_at(column, *problem);
     }
     object.names.resize(count);
@@ -424,6 +435,8 @@ class SchemalessRows {
   const Columns& columns_;
   load::Warnings& warnings_;
   UnitCheck units_;
+  /// By column, for the cells that have become floats.
+  std::vector<VersionNumbers> versions_;
   const std::string id_space_;
   const std::string from_space_;
   const std::string to_space_;

@@ -25,6 +25,7 @@
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/mapping/units.h"
+#include "formats/input/tabular/mapping/version_numbers.h"
 #include "storage/schema/default_value.h"
 
 namespace braid::tabular {
@@ -40,12 +41,13 @@ class TypedRows {
         ids_(ids),
         columns_(columns),
         warnings_(warnings),
-        units_(table.units) {}
+        units_(table.units),
+        versions_(columns.size()) {}
 
   Status run(Chunk& chunk, const MappedRows& out) {
     for (bool is_first = true;; is_first = false) {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
-      if (!has_row) return check_empty_guesses();
+      if (!has_row) return check_guesses();
       if (header_.skips(row_)) continue;
       const Fault fault = row_.fault ? row_.fault : convert();
       if (fault && is_fatal_) return *fault;
@@ -92,8 +94,10 @@ class TypedRows {
         column, empty_guess_problem(target_->clauses, out_.type(), index, header_.fields[column]));
   }
 
-  /// One number does not show that a column is not text, so the whole chunk decides.
-  Status check_empty_guesses() const {
+  /// One number does not show whether a column is text, so the whole chunk decides.
+  Status check_guesses() const {
+    for (std::size_t i = 0; i < header_.fields.size(); ++i)
+      BRAID_TRY(refuse_versions(versions_[i], header_.fields[i], true));
     for (const auto& [property, values] : first_values_) {
       if (values.first &&
           schema::guess_word(values.profile.type()) != schema::guess_word(property->type))
@@ -340,7 +344,7 @@ class TypedRows {
       if (binding.has_aliases && !filled.insert(index).second)
         return fatal(binding.unknown_column(header_.fields[column], false));
       if (target_->guesses[index] == schema::Guess::kEmpty) add_first_value(column, index);
-      const bool has_unit = columnar::is_numeric(property.type.kind) && units_.applies_to(cell) &&
+      const bool has_unit = columnar::is_numeric(property.type.kind) && units_.applies_to(cell, columns_[column]) &&
                             (!table_.is_export || may_be_amount(cell.text));
       if (!has_unit && assign_plain(cell, property.type, index)) continue;
       auto& [position, value] = out_.assigned.emplace_back();
@@ -357,13 +361,15 @@ class TypedRows {
         problem->message = binding.type->name + '.' + property.name + ": " + problem->message;
       if (target_->guesses[index] != schema::Guess::kNone) {
         check_guess(column, property, value, problem);
+        if (value.is<double>() && header_.fields[column].declared.empty())
+          versions_[column].add(cell, header_.fields[column], columns_[column], row_.line);
       } else if (!problem && target_->may_be_inferred) {
         warn_of_leading_zero(column, property);
       }
       if (!problem && has_unit) {
         const HeaderField& field = header_.fields[column];
         problem =
-            units_.check(column, name_of(index), field, cell, value,
+            units_.check(column, name_of(index), field, columns_[column], cell, value,
                          target_->guesses[index] == schema::Guess::kType && field.declared.empty());
       }
       if (problem) return fault_at(column, *problem);
@@ -510,6 +516,8 @@ class TypedRows {
   const Columns& columns_;
   load::Warnings& warnings_;
   UnitCheck units_;
+  /// By column, for the properties that are floats by a guess.
+  std::vector<VersionNumbers> versions_;
   std::map<const schema::RecordType*, Target> targets_;
   std::map<std::string, const schema::NodeType*> label_types_;
   std::map<const schema::Property*, FirstValues> first_values_;

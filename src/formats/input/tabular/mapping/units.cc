@@ -83,12 +83,14 @@ bool UnitCheck::is_percentage(const PropertyName& name) const {
 }
 
 std::optional<load::ValueProblem> UnitCheck::check(std::size_t column, const PropertyName& name,
-                                                   const HeaderField& field, const Cell& cell,
+                                                   const HeaderField& field, const Column& read, const Cell& cell,
                                                    const Value& value, bool is_guess) {
   const std::optional<double> magnitude = magnitude_of(value);
   if (!magnitude) return std::nullopt;
   const auto amount = split_amount(base::trim_blanks(cell.text));
-  const std::string found = amount ? amount->unit : "";
+  const bool is_formatted = cell.kind == Cell::Kind::kValue;
+  std::string found = is_formatted ? read.format_unit : "";
+  if (amount) found = amount->unit;
   if (known_.size() <= column) known_.resize(column + 1);
   Known& known = known_[column];
   if (known.is_edge != name.is_edge || known.type != name.type ||
@@ -96,7 +98,8 @@ std::optional<load::ValueProblem> UnitCheck::check(std::size_t column, const Pro
     known = {name.is_edge, std::string(name.type),
              units_->settle(name, is_guess && found == kPercentUnit ? "" : found)};
   }
-  if (found == known.unit) return std::nullopt;
+  // A sheet stores 12% as 0.12, so a new format changes none of its values.
+  if (found == known.unit || (is_formatted && known.unit.empty())) return std::nullopt;
   if (known.unit.empty()) {
     return unit_problem(name, "plain numbers", "is a percentage",
                         "write it as they are written; if they are fractions, with 0.12 for 12%, "

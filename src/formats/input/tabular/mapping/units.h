@@ -52,16 +52,17 @@ class UnitCheck {
       : units_(units), has_percentages_(units != nullptr && units->has_percentages()) {}
 
   /// False if check() would accept the cell and learn nothing.
-  bool applies_to(const Cell& cell) const {
+  bool applies_to(const Cell& cell, const Column& read) const {
     return has_percentages_ ||
-           (units_ != nullptr && cell.kind <= Cell::Kind::kString && may_be_amount(cell.text));
+           (units_ != nullptr && (cell.kind <= Cell::Kind::kString ? may_be_amount(cell.text)
+                                                                   : !read.format_unit.empty()));
   }
   bool is_percentage(const PropertyName& name) const;
   /// `value` was read from the cell. `is_guess`: inference chose the property's type, so it holds
   /// plain numbers unless it has a unit.
   std::optional<load::ValueProblem> check(std::size_t column, const PropertyName& name,
-                                          const HeaderField& field, const Cell& cell,
-                                          const Value& value, bool is_guess);
+                                          const HeaderField& field, const Column& read,
+                                          const Cell& cell, const Value& value, bool is_guess);
 
  private:
   struct Known {

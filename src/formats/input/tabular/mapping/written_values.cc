@@ -89,7 +89,8 @@ void WrittenValues::add(const Cell& cell, const HeaderField& field, const Column
     is_started_ = has_written_ = true;
   } else {
     has_typed_number_ = has_typed_number_ || !has_text;
-    has_plain_number_ = has_plain_number_ || cell.kind == Cell::Kind::kValue ||
+    has_plain_number_ = has_plain_number_ ||
+                        (cell.kind == Cell::Kind::kValue && column.format_unit != kPercentUnit) ||
                         text.find_first_of("123456789") != std::string_view::npos;
     if (!is_started_) return;
     shown = has_text ? candidate::of_ordinary(cell, text, column) : candidate::of_cell(cell);

@@ -7,6 +7,7 @@
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/arrow/scalars.h"
+#include "formats/input/tabular/written_amount.h"
 
 namespace braid::tabular::xlsx {
 namespace {
@@ -62,10 +63,25 @@ FormatSection first_section(std::string_view code) {
   return out;
 }
 
-std::string currency_of(const FormatSection& section) {
+/// The unit of an amount that is written with this text. Empty if it is no currency.
+std::string currency_written_as(std::string_view text) {
+  const auto amount = split_amount(std::string(text) + " 1");
+  return amount && amount->unit != kPercentUnit ? amount->unit : "";
+}
+
+std::string unit_of(const FormatSection& section) {
+  if (section.symbols.find('%') != std::string::npos) return std::string(kPercentUnit);
+  std::string text = section.currency;
+  if (text.empty()) {
+    text = section.pattern;
+    std::erase_if(text, [](char c) {
+      return c == '\0' || std::string_view("#?,.()+- ").find(c) != std::string_view::npos;
+    });
+  }
+  if (std::string unit = currency_written_as(text); !unit.empty()) return unit;
   if (!section.currency.empty()) return section.currency;
   for (const char* const sign : {"$", "€", "£", "¥", "₹"}) {
-    if (section.pattern.find(sign) != std::string::npos) return sign;
+    if (text.find(sign) != std::string::npos) return currency_written_as(sign);
   }
   return {};
 }
@@ -101,6 +117,7 @@ NumberFormat built_in_format(std::uint32_t id) {
   const auto is_in = [id](std::uint32_t first, std::uint32_t last) {
     return id >= first && id <= last;
   };
+  if (is_in(9, 10)) return {.unit = std::string(kPercentUnit)};
   // From 27 on, except for 45 to 47, these are the formats of East Asian and Thai editions.
   if (id == 22 || id == 77) return {FormatKind::kDateTime};
   if (id == 46 || id == 79) return {FormatKind::kDuration};
@@ -123,7 +140,7 @@ NumberFormat parse_number_format(std::string_view code) {
   }
   if (std::ranges::count(symbols, '0') < 2 ||
       symbols.find_first_not_of("0-() ") != std::string::npos)
-    return {.currency = currency_of(section)};
+    return {.unit = unit_of(section)};
   if (!section.has_condition) return {FormatKind::kPadded, section.pattern};
   // Larger numbers have another pattern, so only the least number of digits is certain.
   const auto digits = static_cast<std::size_t>(std::ranges::count(symbols, '0'));

@@ -18,8 +18,8 @@ struct NumberFormat {
   Kind kind = Kind::kNumber;
   /// Of kPadded: the text to show, with a zero byte for each digit.
   std::string pattern = {};
-  /// The sign or code of the currency that a number is shown in; may be empty.
-  std::string currency = {};
+  /// The currency that a number is shown in, or kPercentUnit, as WrittenAmount::unit. May be empty.
+  std::string unit = {};
 };
 
 NumberFormat built_in_format(std::uint32_t id);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "formats/input/tabular/written_amount.h"
 #include "formats/input/time_reader.h"
 
 namespace braid::tabular::xlsx {
@@ -129,7 +130,12 @@ Status SheetReader::read_cell(const XmlEvent& element, std::uint32_t column, She
     cell.value = value_of(type, style.value_or(0), *stored);
     if (type == "n" && style && *style < book_.styles.size()) {
       const auto custom = book_.formats.find(book_.styles[*style]);
-      if (custom != book_.formats.end()) cell.currency = custom->second.currency;
+      if (custom != book_.formats.end()) {
+        cell.unit = custom->second.unit;
+        cell.is_code = custom->second.kind == NumberFormat::Kind::kPadded;
+      } else if (built_in_format(book_.styles[*style]).unit == kPercentUnit) {
+        cell.unit = kPercentUnit;
+      }
     }
     if (formula && book_.needs_calculation && stored == "0")
       cell.flaw = SheetCell::Flaw::kPlaceholder;

@@ -28,8 +28,10 @@ struct SheetCell {
   std::uint32_t column = 0;
   Value value = {};
   Flaw flaw = Flaw::kNone;
-  /// NumberFormat::currency of a number. It points into the workbook.
-  std::string_view currency = {};
+  /// NumberFormat::unit of a number. It points into the workbook.
+  std::string_view unit = {};
+  /// The value is the text that the format of a number shows, such as 00501.
+  bool is_code = false;
 };
 
 struct SheetRow {

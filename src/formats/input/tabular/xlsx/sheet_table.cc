@@ -15,7 +15,9 @@
 #include "formats/input/tabular/mapping/hints.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/value_rows.h"
+#include "formats/input/tabular/written_amount.h"
 #include "formats/input/tabular/xlsx/sheet_body.h"
+#include "formats/input/tabular/xlsx/sheet_column.h"
 #include "formats/input/tabular/xlsx/sheet_header.h"
 
 namespace braid::tabular::xlsx {
@@ -28,13 +30,13 @@ struct SheetShape {
   BodyRows rows;
   std::vector<CellRange> merged;
   /// By the column of the sheet, for those with a name or a value.
-  std::map<std::uint32_t, ValueTally> tallies;
+  std::map<std::uint32_t, SheetColumn> tallies;
 };
 
 void tally_row(const SheetRow& row, const ValueOptions& options, SheetShape& shape) {
   for (const SheetCell& cell : row.cells) {
-    ValueTally& column = shape.tallies[cell.column];
-    if (cell.has_value()) column.add(cell.value, row.number, options);
+    SheetColumn& column = shape.tallies[cell.column];
+    if (cell.has_value()) column.add(cell, row.number, options);
   }
 }
 
@@ -163,7 +165,8 @@ class DataRows {
       }
       if (slot.is_unused) continue;
       if (slot.cell.flaw != SheetCell::Flaw::kNone) report_flaw(slot, row.number, out);
-      if (!slot.cell.currency.empty()) BRAID_TRY(check_currency(i, row.number));
+      if (!slot.cell.unit.empty() && slot.cell.unit != kPercentUnit)
+        BRAID_TRY(check_currency(i, row.number));
       if (slot.cell.has_value() || out.fault) out.values[i] = slot.cell.value;
     }
     return true;
@@ -184,10 +187,10 @@ class DataRows {
   /// The stored numbers would lack the formats that tell their currencies apart.
   Status check_currency(std::size_t index, std::uint32_t row) {
     Slot& slot = slots_[index];
-    if (slot.currency.empty()) slot.currency = slot.cell.currency;
-    if (slot.currency == slot.cell.currency || stated_.has(slot.name, index)) return Unit{};
+    if (slot.currency.empty()) slot.currency = slot.cell.unit;
+    if (slot.currency == slot.cell.unit || stated_.has(slot.name, index)) return Unit{};
     return Error(ErrorCode::type_error, fmt::format("the column has amounts in {} and in {}",
-                                                    slot.currency, slot.cell.currency))
+                                                    slot.currency, slot.cell.unit))
         .with("file", in_.source_name)
         .with("line", row)
         .with("field", slot.name)
@@ -290,13 +293,20 @@ Result<std::unique_ptr<TableSource>> open_sheet(const SheetInput& in) {
   for (auto& [column, tally] : shape.tallies) {
     const std::string& name = given.empty() ? shape.header.names[column] : given[columns.size()];
     if (unused.contains(name)) tally = {};
-    if (!tally.kind() && stated.has(name, columns.size())) tally = {};
-    columns.push_back(tally.column(name, options.values, in.warnings));
+    columns.push_back(
+        tally.column(name, stated.has(name, columns.size()), options.values, in.warnings));
   }
-  BRAID_ASSIGN(auto xml, in.package.read(in.sheet.part));
-  const auto rows = std::make_shared<DataRows>(in, std::move(xml), shape, columns);
-  return source_of_rows(in.input, std::move(columns),
-                        [rows](ValueRow& row) { return rows->next(row); });
+  const auto read_rows = [&]() -> Result<NextSheetRow> {
+    BRAID_ASSIGN(auto xml, in.package.read(in.sheet.part));
+    return NextSheetRow([rows = std::make_shared<DataRows>(in, std::move(xml), shape, columns)](
+                            ValueRow& row) { return rows->next(row); });
+  };
+  if (std::ranges::any_of(columns, &Column::has_sheet_text)) {
+    BRAID_ASSIGN(const NextSheetRow first, read_rows());
+    BRAID_TRY(detect_text_spelling(first, in, columns));
+  }
+  BRAID_ASSIGN(NextSheetRow rows, read_rows());
+  return source_of_rows(in.input, std::move(columns), std::move(rows));
 }
 
 }  // namespace braid::tabular::xlsx
