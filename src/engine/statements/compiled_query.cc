@@ -10,7 +10,9 @@
 #include "engine/statements/procedures/command_statement.h"
 #include "engine/statements/procedures/graph_procedure.h"
 #include "engine/statements/schema_statement.h"
+#include "formats/input/tabular/mapping/column_reader.h"
 #include "query/lang/cypher/compile.h"
+#include "query/lang/cypher/merged_columns.h"
 #include "query/lang/cypher/schema_command.h"
 #include "query/lang/gq/lower.h"
 #include "query/plan/analysis.h"
@@ -53,6 +55,7 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     BRAID_ASSIGN(statement, cypher::compile(query.text, schema, procedures, built_in_procedures));
     statement.may_skip_errors = true;
     algebra::find_given_values(statement);
+    cypher::bind_columns(statement, schema, tabular::column_reader);
     if (!schema.is_schemaless()) add_arrow_warnings(statement, schema);
     if (statement.relation.empty() && statement.mode != algebra::Statement::Mode::explain) {
       BRAID_ASSIGN(out->schema_command_, cypher::schema_command_of(query.text));

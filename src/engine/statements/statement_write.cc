@@ -17,6 +17,7 @@
 #include "engine/statements/schema_statement.h"
 #include "engine/statements/session/deferred_reads.h"
 #include "engine/statements/stored_rows.h"
+#include "formats/input/tabular/mapping/column_reader.h"
 #include "query/plan/external_calls.h"
 #include "query/runtime/condition_checks.h"
 #include "txn/commit/clone_state.h"
@@ -191,6 +192,7 @@ runtime::Request request_for_write(GraphCore& core, const MutateOptions& options
       callers_limits(options.caller,
                      {memory_limit_of(options), options.time_ms_max, options.cancellation})};
   request.has_bolt_results = options.caller != nullptr && options.caller->has_bolt_results;
+  request.open_column = tabular::column_reader;
   return request;
 }
 

@@ -3,29 +3,38 @@
 #include <set>
 
 #include "query/apoc/routine.h"
+#include "query/runtime/stages/type_keeper.h"
 
 namespace braid::apoc {
 namespace {
 
+using algebra::ValueOrigin;
 using runtime::GraphWriter;
+using runtime::TypeKeeper;
 
-Status assign_all(Routine& call, Element element, const Datum& properties) {
+ValueOrigin origin_of(const Routine& call, std::size_t argument) {
+  return argument < call.origins.size() ? call.origins[argument] : ValueOrigin();
+}
+
+Status assign_all(Routine& call, Element element, const Datum& properties,
+                  const ValueOrigin& origin) {
   if (properties.is_null()) return Unit{};
   if (!properties.is(Type::map))
     return wrong_type("the procedure", "a Map of properties", properties);
   for (const auto& [text, value] : properties.entries()) {
     GraphWriter::PropertyName name{text};
-    BRAID_TRY(call.writer().set_property(element, name, value));
+    BRAID_TRY(
+        TypeKeeper::of(call.context()).set_property(member_of(origin, text), element, name, value));
   }
   return Unit{};
 }
 
 Status create_nodes(Routine& call, std::span<const Datum> maps) {
   BRAID_ASSIGN(const Names labels, names_in(call[0]));
-  for (const Datum& properties : maps) {
+  for (std::size_t i = 0; i < maps.size(); ++i) {
     GraphWriter::NewRows kind{labels};
     BRAID_ASSIGN(const Element node, call.writer().create_node(kind));
-    BRAID_TRY(assign_all(call, node, properties));
+    BRAID_TRY(assign_all(call, node, maps[i], element_of(origin_of(call, 1), i)));
     BRAID_TRY(call.emit({node_value(node)}));
   }
   return Unit{};
@@ -38,7 +47,7 @@ Status create_relationship(Routine& call) {
         "an end or the type of the new relationship is null; filter such rows out first");
   GraphWriter::NewRows kind{type};
   BRAID_ASSIGN(const Element edge, call.writer().create_edge(kind, call[0].bits(), call[3].bits()));
-  BRAID_TRY(assign_all(call, edge, call[2]));
+  BRAID_TRY(assign_all(call, edge, call[2], origin_of(call, 2)));
   return call.emit({edge_value(edge)});
 }
 
@@ -51,7 +60,7 @@ Status edit_labels(Routine& call) {
   BRAID_ASSIGN(const auto nodes, call.elements_in(call[0], Type::node));
   for (const Element node : nodes) {
     BRAID_TRY(call.budget.step(labels.size()));
-    BRAID_TRY(call.writer().set_labels(node, labels, Edit != LabelEdit::remove));
+    BRAID_TRY(TypeKeeper::of(call.context()).set_labels(node, labels, Edit != LabelEdit::remove));
     if (Edit == LabelEdit::replace) {
       const std::set<std::string_view> kept(labels.begin(), labels.end());
       BRAID_ASSIGN(Names others, call.labels(node));
@@ -73,7 +82,10 @@ Status edit_properties(Routine& call, Type type, std::optional<std::span<const D
     BRAID_TRY(call.budget.step(keys.size()));
     for (std::size_t i = 0; i < keys.size(); ++i) {
       GraphWriter::PropertyName name{keys[i]};
-      BRAID_TRY(call.writer().set_property(element, name, values ? (*values)[i] : Datum()));
+      const bool is_single = !values || values->data() == &call[2];
+      const ValueOrigin origin = is_single ? origin_of(call, 2) : element_of(origin_of(call, 2), i);
+      BRAID_TRY(TypeKeeper::of(call.context())
+                    .set_property(origin, element, name, values ? (*values)[i] : Datum()));
     }
     BRAID_TRY(call.emit({Datum::packed(type, element)}));
   }

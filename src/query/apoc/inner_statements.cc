@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/util/error_reason.h"
+#include "query/lang/cypher/merged_columns.h"
 #include "query/plan/analysis.h"
 #include "query/plan/optimizer/guards.h"
 #include "query/runtime/condition_checks.h"
@@ -96,6 +97,7 @@ Result<BoundStatement> bind_inner(runtime::Context& context, std::string_view te
     BRAID_ASSIGN(algebra::Statement statement,
                  cypher::compile_inner(text, context.graph.schema(), call.built_ins, key.second));
     statement.may_skip_errors = context.may_skip_errors;
+    cypher::bind_columns(statement, context.graph.schema(), context.request.open_column);
     cache.bytes += statement_bytes(text, statement);
     known = cache.statements.emplace(std::move(key), CompiledInner{std::move(statement)}).first;
     known->second.guarded = optimizer::guarded_expressions(known->second.statement.relation);

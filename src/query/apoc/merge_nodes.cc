@@ -9,6 +9,7 @@
 #include "query/datum/compare.h"
 #include "query/datum/functions/java_pattern.h"
 #include "query/datum/functions/value_counts.h"
+#include "query/runtime/stages/type_keeper.h"
 #include "storage/table/row_naming.h"
 
 namespace braid::apoc {
@@ -42,7 +43,7 @@ class NodeMerger {
     for (const Element node : nodes) {
       if (node == target_ || graph_.changes().is_deleted(node)) continue;
       BRAID_ASSIGN(const Names labels, call_.labels(node));
-      BRAID_TRY(call_.writer().set_labels(target_, labels, true));
+      BRAID_TRY(runtime::TypeKeeper::of(call_.context()).set_labels(target_, labels, true));
       BRAID_TRY(move_edges(node));
       BRAID_TRY(absorb(node, target_, Clash::overwrite));
     }
@@ -100,6 +101,8 @@ class NodeMerger {
       BRAID_ASSIGN(const Datum present, graph_.property(into, text));
       BRAID_ASSIGN(const Clash clash, present.is_null() ? Clash::overwrite : clash_of(text, usual));
       if (clash == Clash::discard) continue;
+      BRAID_ASSIGN(value,
+                   runtime::TypeKeeper::of(call_.context()).keep_moved(from, into, text, value));
       if (clash == Clash::combine) {
         BRAID_ASSIGN(value, combined(present, value));
       }

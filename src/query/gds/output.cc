@@ -10,6 +10,7 @@
 #include "base/util/warnings.h"
 #include "query/datum/compare.h"
 #include "query/plan/names.h"
+#include "query/runtime/stages/type_keeper.h"
 
 namespace braid::gds {
 namespace {
@@ -98,7 +99,8 @@ Result<std::int64_t> Output::set_property(const std::string& name, const NodeCol
       if (std::is_eq(datum::order(stored, value))) continue;
     }
     BRAID_TRY(value.charge(context_.budget));
-    BRAID_TRY(context_.writer->set_property(element, property, std::move(value)));
+    BRAID_TRY(
+        runtime::TypeKeeper::of(context_).set_property({}, element, property, std::move(value)));
     ++count;
   }
   return count;
@@ -113,7 +115,7 @@ Result<bool> Output::create_edge(runtime::GraphWriter::NewRows& kind, Edge edge,
   for (const auto& [name, value] : properties) {
     runtime::GraphWriter::PropertyName property{name};
     BRAID_TRY(value.charge(context_.budget));
-    BRAID_TRY(context_.writer->set_property(created, property, value));
+    BRAID_TRY(runtime::TypeKeeper::of(context_).set_property({}, created, property, value));
   }
   return true;
 }

@@ -15,12 +15,6 @@ GivenPointer with_origin(const GivenPointer& value, GivenValue::Origin origin) {
   return std::make_shared<const GivenValue>(GivenValue{origin, {}, value->notation});
 }
 
-/// An element of a list, or any member of a map.
-GivenPointer part_of_given(const GivenPointer& value) {
-  const bool is_computed = value != nullptr && value->origin == GivenValue::Origin::computed;
-  return is_computed ? with_origin(value, GivenValue::Origin::parameter) : value;
-}
-
 /// Of a value that may be either.
 GivenPointer either_given(const GivenPointer& one, const GivenPointer& other) {
   if (one == nullptr || other == nullptr) return one != nullptr ? one : other;
@@ -36,12 +30,8 @@ class GivenValueFinder {
     for (Operator& op : relation) {
       for (Relation* const inner : parts_of(op).relations) visit(*inner);
       define_slots(op);
-      if (auto* const update = as<Update>(op)) {
-        for (Update::Item& item : update->items) item.given = of(item.value);
-      } else if (auto* const create = as<Create>(op)) {
-        for (Create::Element& element : create->elements)
-          element.given = element.properties ? of(*element.properties) : nullptr;
-      }
+      for_each_written(
+          op, [this](const Expression& value, ValueOrigin& out) { out.given = of(value); });
     }
   }
 
@@ -139,6 +129,26 @@ GivenPointer member_of(const GivenPointer& map, std::string_view name) {
   if (map == nullptr || map->origin != GivenValue::Origin::members) return part_of_given(map);
   const auto found = map->members.find(name);
   return found == map->members.end() ? nullptr : found->second;
+}
+
+GivenPointer part_of_given(const GivenPointer& value) {
+  const bool is_computed = value != nullptr && value->origin == GivenValue::Origin::computed;
+  return is_computed ? with_origin(value, GivenValue::Origin::parameter) : value;
+}
+
+void for_each_written(Operator& op,
+                      const std::function<void(const Expression&, ValueOrigin&)>& visit) {
+  if (auto* const update = as<Update>(op)) {
+    for (Update::Item& item : update->items) visit(item.value, item.origin);
+  } else if (auto* const create = as<Create>(op)) {
+    for (Create::Element& element : create->elements) {
+      if (element.properties) visit(*element.properties, element.origin);
+    }
+  } else if (auto* const call = as<ProcedureCall>(op); call != nullptr && writes(op)) {
+    call->origins.resize(call->arguments.size());
+    for (std::size_t i = 0; i < call->arguments.size(); ++i)
+      visit(call->arguments[i], call->origins[i]);
+  }
 }
 
 void find_given_values(Statement& statement) {

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -32,7 +33,14 @@ struct GivenValue {
 std::shared_ptr<const GivenValue> member_of(const std::shared_ptr<const GivenValue>& map,
                                             std::string_view name);
 
-/// Sets `given` in each item of an Update and each element of a Create.
+/// The same for an element of a list, or any member of a map.
+std::shared_ptr<const GivenValue> part_of_given(const std::shared_ptr<const GivenValue>& value);
+
+/// Calls `visit` for each value that the operator itself may write to properties.
+void for_each_written(Operator& op,
+                      const std::function<void(const Expression&, ValueOrigin&)>& visit);
+
+/// Sets ValueOrigin::given in each operator that writes.
 void find_given_values(Statement& statement);
 
 }  // namespace braid::algebra

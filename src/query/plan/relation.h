@@ -33,6 +33,17 @@ namespace braid::algebra {
 
 inline constexpr std::uint32_t kUnboundedHops = UINT32_MAX;
 
+struct GivenValue;
+struct StatedType;
+
+/// What decides the type in which a value is written. Each member is null if it has no such part.
+struct ValueOrigin {
+  /// The parts that come from parameters (given_values.h).
+  std::shared_ptr<const GivenValue> given = {};
+  /// The parts that come from conversions (stated_types.h).
+  std::shared_ptr<const StatedType> stated = {};
+};
+
 struct Binding {
   Slot slot = 0;
   Expression value;
@@ -353,9 +364,9 @@ struct ProcedureCall {
   Slots slots = {};
   SourceSpan span = {};
   const ProcedureSignature* built_in = nullptr;
+  /// Of the arguments of a procedure that writes. It may be empty.
+  std::vector<ValueOrigin> origins = {};
 };
-
-struct GivenValue;
 
 // A write reads all of its input before it changes anything, and makes all of its changes before
 // the next operator reads.
@@ -375,8 +386,7 @@ struct Create {
     SourceSpan span = {};
     /// A list of strings, which follow `labels`.
     std::optional<Expression> dynamic_labels = {};
-    /// The `properties` that come from parameters (given_values.h). Null: none.
-    std::shared_ptr<const GivenValue> given = {};
+    ValueOrigin origin = {};
   };
   std::vector<Element> elements;
   /// For MERGE, which could never match a null property.
@@ -407,8 +417,7 @@ struct Update {
     std::optional<Slot> so_far = {};
     /// The properties that are read from that slot. Empty: any.
     std::vector<std::string> so_far_names = {};
-    /// The parts of `value` that come from parameters (given_values.h). Null: none.
-    std::shared_ptr<const GivenValue> given = {};
+    ValueOrigin origin = {};
     Assignment assignment = Assignment::unrecorded;
   };
   std::vector<Item> items;

@@ -6,9 +6,10 @@
 
 #include <functional>
 #include <memory>
+#include <span>
 
 #include "query/datum/function.h"
-#include "query/plan/procedure_signature.h"
+#include "query/plan/relation.h"
 
 namespace braid::runtime {
 
@@ -28,6 +29,9 @@ class ProcedureCursor {
   virtual Status start(const datum::Datum::List& arguments) = 0;
   /// Sets `row` to one value for each result. Returns false if no row is left.
   virtual Result<bool> next(datum::Datum::List& row) = 0;
+
+  /// algebra::ProcedureCall::origins.
+  std::span<const algebra::ValueOrigin> origins;
 };
 
 struct BuiltInProcedure : algebra::ProcedureSignature {

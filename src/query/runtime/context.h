@@ -14,6 +14,7 @@
 
 #include "braid/warning.h"
 #include "query/plan/analysis.h"
+#include "query/plan/loaded_columns.h"
 #include "query/runtime/eval/evaluator.h"
 #include "query/runtime/graph/graph_writer.h"
 #include "query/runtime/graph/use_recorder.h"
@@ -24,6 +25,7 @@ namespace braid::runtime {
 class JoinTable;
 class ProcedureCursor;
 class Searcher;
+class TypeKeeper;
 struct Context;
 
 class TextEmbedder;
@@ -70,6 +72,8 @@ struct Request {
   std::uint64_t hash_salt = 0;
   /// CallContext::has_read_clock.
   std::atomic<bool>* has_read_clock = nullptr;
+  /// Null: loaded columns convert no value.
+  algebra::OpenColumn open_column = nullptr;
 
   algebra::Recording recording() const {
     if (!first_id) return algebra::Recording::none;
@@ -155,6 +159,8 @@ struct Context {
   std::optional<GraphWriter> writer;
   std::optional<UseRecorder> recorder;
   std::shared_ptr<Searcher> searcher;
+  /// Null until TypeKeeper::of() is called.
+  std::shared_ptr<TypeKeeper> types;
   /// Those made for a DynamicMatch. They outlive all state that is kept by address.
   std::vector<std::unique_ptr<const algebra::Relation>> dynamic_plans;
   Evaluator evaluator;

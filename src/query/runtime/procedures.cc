@@ -102,9 +102,11 @@ std::unique_ptr<ProcedureCursor> open_procedure(const algebra::ProcedureCall& ca
     if (auto cursor = open ? open(call, context) : nullptr) return cursor;
     return std::make_unique<UnservedCursor>();
   }
-  if (call.built_in != nullptr)
-    return static_cast<const BuiltInProcedure*>(call.built_in)->open(context);
-  return std::make_unique<RegisteredCursor>(*call.procedure, context.graph);
+  if (call.built_in == nullptr)
+    return std::make_unique<RegisteredCursor>(*call.procedure, context.graph);
+  auto cursor = static_cast<const BuiltInProcedure*>(call.built_in)->open(context);
+  cursor->origins = call.origins;
+  return cursor;
 }
 
 Status complete_arguments(const algebra::ProcedureSignature& signature, Datum::List& arguments) {

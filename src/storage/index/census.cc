@@ -17,13 +17,15 @@ class RowCounter {
   using RowNumber = table::RowNumber;
 
  public:
-  RowCounter(const ShapeSource& source, TableId table, const std::string& label, RowCensus& out)
+  RowCounter(const ShapeSource& source, TableId table, const std::string& label,
+             std::optional<std::string_view> inside, RowCensus& out)
       : source_(source),
         table_(table),
         label_(label),
+        inside_(inside),
         out_(out),
         rows_(*out.rows),
-        reader_(source.image.schema(), table, rows_),
+        reader_(source.image.schema(), table, rows_, inside),
         keeps_first_ids_(label.empty() && source.image.schema().is_schemaless()) {}
 
   Status count_all() {
@@ -40,7 +42,7 @@ class RowCounter {
   }
 
   Status count_changes(const table::NumberedRows& before, std::span<const RowNumber> changed) {
-    ShapeReader earlier(source_.image.schema(), table_, before);
+    ShapeReader earlier(source_.image.schema(), table_, before, inside_);
     for (const RowNumber row : changed) {
       if (has_live_row(before, row)) BRAID_TRY(count(earlier, row, -1));
     }
@@ -77,7 +79,7 @@ class RowCounter {
     };
     RowNumber row = next(first);
     for (std::size_t i = 0; i < kSingleRowsMax && row < end; ++i) row = next(row + 1);
-    if (row == end) {
+    if (row == end || inside_) {
       for (row = next(first); row < end; row = next(row + 1)) BRAID_TRY(count(reader_, row, 1));
       return Unit{};
     }
@@ -140,6 +142,7 @@ class RowCounter {
   const ShapeSource& source_;
   const TableId table_;
   const std::string& label_;
+  const std::optional<std::string_view> inside_;
   RowCensus& out_;
   const table::NumberedRows& rows_;
   ShapeReader reader_;
@@ -194,15 +197,15 @@ std::optional<std::vector<table::RowNumber>> differing_rows(const table::Numbere
 
 Result<RowCensus::Pointer> RowCensus::of(const ShapeSource& source, TableId table,
                                          const std::string& label,
-                                         table::NumberedRows::Pointer rows,
-                                         const Pointer& earlier) {
+                                         table::NumberedRows::Pointer rows, const Pointer& earlier,
+                                         std::optional<std::string_view> inside) {
   if (earlier != nullptr && earlier->rows == rows) return earlier;
   auto changed = earlier != nullptr ? differing_rows(*rows, *earlier->rows) : std::nullopt;
   if (changed && is_recount_cheaper(changed->size(), rows->end())) changed.reset();
   const auto out = changed ? std::make_shared<RowCensus>(*earlier) : std::make_shared<RowCensus>();
   out->rows = std::move(rows);
   out->rows_read = 0;
-  RowCounter counter(source, table, label, *out);
+  RowCounter counter(source, table, label, inside, *out);
   BRAID_TRY(changed ? counter.count_changes(*earlier->rows, *changed) : counter.count_all());
   BRAID_TRY(out->rows->base()->damage());
   std::size_t bytes = 0;

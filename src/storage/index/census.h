@@ -49,9 +49,11 @@ struct RowCensus {
   using Pointer = std::shared_ptr<const RowCensus>;
 
   /// Counts only the rows with `label`, unless that is empty. `earlier` may be null, or any census
-  /// of this table and label under the same schema.
+  /// of this table and label under the same schema. With `inside`, it counts the parts of that
+  /// property (ShapeReader), as `earlier` must have done, and the first census reads every row.
   static Result<Pointer> of(const ShapeSource& source, TableId table, const std::string& label,
-                            table::NumberedRows::Pointer rows, const Pointer& earlier);
+                            table::NumberedRows::Pointer rows, const Pointer& earlier,
+                            std::optional<std::string_view> inside = {});
 
   /// By the sorted labels, or the edge type.
   std::map<std::vector<std::string>, Population> groups;

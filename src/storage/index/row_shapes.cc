@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/util/coding.h"
 #include "storage/index/index_store.h"
 #include "storage/index/shape_file.h"
 #include "storage/table/schemaless_row.h"
@@ -106,8 +107,8 @@ Result<RowShapes> RowShapes::of(const ShapeSource& source, const table::Fragment
 }
 
 ShapeReader::ShapeReader(const schema::Schema& schema, TableId table,
-                         const table::NumberedRows& rows)
-    : type_(*table::type_of(schema, table)), rows_(rows), labels_{type_.name} {
+                         const table::NumberedRows& rows, std::optional<std::string_view> inside)
+    : type_(*table::type_of(schema, table)), rows_(rows), inside_(inside), labels_{type_.name} {
   if (const schema::NodeType* const node = schema.node_type(table))
     labels_.insert(labels_.end(), node->interfaces.begin(), node->interfaces.end());
   std::ranges::sort(labels_);
@@ -140,10 +141,48 @@ Status ShapeReader::read_typed(table::RowNumber row) {
   return Unit{};
 }
 
+Status ShapeReader::add_part(const std::string& path, const Value& value) {
+  BRAID_ASSIGN(const ValueShape shape, shape_of(value));
+  properties_.emplace_back(*paths_.insert(path).first, shape);
+  const auto after = [&path](std::string_view step) {
+    base::ByteWriter out;
+    out.bytes(step);
+    return path + std::move(out).take();
+  };
+  if (const auto* const object = value.as<Value::Object>()) {
+    for (std::size_t i = 0; i < object->names.size(); ++i)
+      BRAID_TRY(add_part(after(std::string(kMemberStep) + object->names[i]), object->values[i]));
+  } else if (value.packed() == nullptr && value.is<Value::List>()) {
+    for (const Value& each : *value.as<Value::List>()) {
+      if (each.is<Value::List>() || each.is<Value::Object>())
+        BRAID_TRY(add_part(after(kElementStep), each));
+    }
+  }
+  return Unit{};
+}
+
+Status ShapeReader::read_inside(table::RowNumber row) {
+  paths_.clear();
+  if (rows_.delta(row) != nullptr) {
+    BRAID_ASSIGN(const table::RowImage* const whole, rows_.whole_delta(row));
+    const Value* const value =
+        columnar::find_member(table::schemaless_properties(*whole), *inside_);
+    return value == nullptr ? Unit{} : add_part({}, *value);
+  }
+  const table::RowBlock& block = rows_.base()->block_of(row);
+  BRAID_ASSIGN(const columnar::DocumentView view,
+               block.source->member({block.batch, row - block.first}, *inside_));
+  if (view.kind == columnar::DocumentView::Kind::kNull) return Unit{};
+  BRAID_ASSIGN(const Value value, columnar::decode_view(view));
+  return add_part({}, value);
+}
+
 Result<const ShapeReader::Properties*> ShapeReader::properties(table::RowNumber row) {
   properties_.clear();
   if (!type_.is_schemaless) {
     BRAID_TRY(read_typed(row));
+  } else if (inside_) {
+    BRAID_TRY(read_inside(row));
   } else if (const table::RowImage* const delta = rows_.delta(row)) {
     const auto& [names, values] = table::schemaless_properties(*delta);
     for (std::size_t i = 0; i < names.size(); ++i) {

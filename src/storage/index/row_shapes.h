@@ -3,6 +3,8 @@
 // Layer: index. Threads: values; a ShapeReader belongs to one thread.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -35,13 +37,21 @@ struct RowShapes {
   std::uint32_t count = 0;
 };
 
+/// The path of a part of a value is a sequence of steps, each written by ByteWriter::bytes(). The
+/// step to a member is followed by its name.
+inline constexpr std::string_view kElementStep = "[";
+inline constexpr std::string_view kMemberStep = ".";
+
 /// Reads single live rows. Each result lasts until the next call of the same function.
 class ShapeReader {
  public:
   using Names = std::vector<std::string>;
   using Properties = std::vector<std::pair<std::string_view, ValueShape>>;
 
-  ShapeReader(const schema::Schema& schema, TableId table, const table::NumberedRows& rows);
+  /// With `inside`, properties() returns the parts of that schemaless property, named by their
+  /// paths. It omits the elements that the shape of their list describes.
+  ShapeReader(const schema::Schema& schema, TableId table, const table::NumberedRows& rows,
+              std::optional<std::string_view> inside = {});
 
   const table::NumberedRows& rows() const { return rows_; }
   /// The sorted labels of a node, or the type of an edge.
@@ -51,9 +61,13 @@ class ShapeReader {
 
  private:
   Status read_typed(table::RowNumber row);
+  Status read_inside(table::RowNumber row);
+  Status add_part(const std::string& path, const Value& value);
 
   const schema::RecordType& type_;
   const table::NumberedRows& rows_;
+  std::optional<std::string_view> inside_;
+  std::set<std::string> paths_;
   Names labels_;
   Properties properties_;
   std::vector<std::string_view> label_views_;

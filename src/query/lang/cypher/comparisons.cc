@@ -285,9 +285,10 @@ bool Comparisons::read_planned_times(Typed& left, Typed& right, const StaticType
   const StaticType& given_type = of_left ? member : left.type;
   if ((scalar_types(given_type) & kString) == 0) return false;
   const bool is_bound = plan.is_certain && test > Comparison::not_equal;
-  // Another row's property may rightly have other texts too.
-  plan.is_certain =
-      plan.is_certain && given_type.inferred.origins == nullptr && !context_at(watch.span).is_tied;
+  // Another row's property may rightly have other texts too. A MERGE checks the text that it
+  // stores.
+  plan.is_certain = plan.is_certain && !watch.is_merge && given_type.inferred.origins == nullptr &&
+                    !context_at(watch.span).is_tied;
   Expression& given = of_left ? right.value : left.value;
   const Expression& column = of_left ? left.value : right.value;
   const Conversion::Day day = bounding_day(test, of_left.has_value());

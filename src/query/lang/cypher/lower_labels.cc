@@ -158,6 +158,17 @@ bool MatchLowerer::add_edge_types(const Term& types, std::size_t index, Slot ele
   return true;
 }
 
+std::optional<MergedElement> MatchLowerer::merged_element(const ElementSyntax& element,
+                                                          const Variable& variable) {
+  if (clause_.kind != Clause::Kind::merge || element.properties == nullptr ||
+      !algebra::has_loaded_columns(lowerer_.schema_))
+    return std::nullopt;
+  MergedElement out{variable.type.types == kEdge};
+  out.dynamic_labels =
+      lowerer_.written_labels(element.labels, variable.type.types, scope_, out.labels);
+  return out;
+}
+
 bool MatchLowerer::add_dynamic_properties(const ElementSyntax& element, const Variable& variable,
                                           bool has_dynamic_labels) {
   const Term* const map = element.properties;
@@ -168,6 +179,8 @@ bool MatchLowerer::add_dynamic_properties(const ElementSyntax& element, const Va
     if (clause_.kind != Clause::Kind::merge && contains_query(*map)) return false;
   }
   Expression value = lowerer_.written_properties(*map, variable.type, scope_);
+  if (auto merged = merged_element(element, variable))
+    value = in_column_types(std::move(value), lowerer_.schema_, *std::move(merged), {});
   if (!pending_.own_slots(value).empty()) return false;
   const Slot values = add_input(std::move(value));
   const auto add = [slot = variable.slot, owner = variable.type.types, values, span = map->span,

@@ -389,13 +389,18 @@ void MatchLowerer::lower_filters(const ElementSyntax& element, const Variable& v
                   "{name: $map.name}",
                   map->span);
   }
+  const std::optional<MergedElement> merged = merged_element(element, variable);
   for (std::size_t index = 0; map != nullptr && index < map->names.size() && !lowerer_.error_;
        ++index) {
     const std::string& name = map->names[index];
     const Term& value = *map->operands[index];
     lowerer_.check(check_property(lowerer_.schema_, variable.type, name, map->span));
-    sink(lowerer_.comparisons_.has_property(variable, name, lowerer_.lower(value, scope),
-                                            value.span, clause_.kind == Clause::Kind::merge));
+    Typed wanted = lowerer_.lower(value, scope);
+    if (merged && (wanted.type.known() & (kString | kList)) != 0 &&
+        may_have_column(lowerer_.schema_, *merged, name))
+      wanted = {in_column_types(std::move(wanted.value), lowerer_.schema_, *merged, name)};
+    sink(lowerer_.comparisons_.has_property(variable, name, std::move(wanted), value.span,
+                                            clause_.kind == Clause::Kind::merge));
   }
   for (const Term* conjunct : flatten(element.where, Term::Kind::all_of))
     sink(lowerer_.lower_condition(*conjunct, scope));

@@ -6,7 +6,6 @@
 #include "query/lang/cypher/match_lowerer.h"
 #include "query/lang/cypher/own_writes.h"
 #include "query/lang/cypher/pattern_functions.h"
-#include "query/lang/cypher/planned_times.h"
 
 namespace braid::cypher {
 
@@ -135,7 +134,6 @@ void Lowerer::lower_merge(const Clause& clause, Scope& scope, Relation& out) {
   MatchLowerer match(*this, clause, clause.paths, scope);
   algebra::Create create{{}, true};
   const PathSlots slots = create_path(clause.paths[0], scope, create);
-  check(store_planned_times(create, schema_));
   algebra::Merge merge;
   match.lower({slots}, merge.match);
   emit(merge.on_create, std::move(create));

@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "query/lang/cypher/merged_columns.h"
 #include "query/lang/cypher/pending_match.h"
 
 namespace braid::cypher {
@@ -54,6 +55,9 @@ class MatchLowerer {
   /// Takes over the properties if their names, or their stored forms, depend on the row.
   bool add_dynamic_properties(const ElementSyntax& element, const Variable& variable,
                               bool has_dynamic_labels);
+  /// Nothing unless this is the pattern of a MERGE, and the graph has loaded columns.
+  std::optional<MergedElement> merged_element(const ElementSyntax& element,
+                                              const Variable& variable);
   /// Computes a value before the Match.
   Slot add_input(Expression value);
   /// Emits the Match, as a DynamicMatch if it has dynamic parts.

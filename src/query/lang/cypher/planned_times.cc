@@ -140,27 +140,4 @@ Expression PlannedTime::like(Expression value, Expression other, Conversion::Day
   return out;
 }
 
-Status store_planned_times(algebra::Create& create, const schema::Schema& schema) {
-  Status failure = Unit{};
-  for (algebra::Create::Element& element : create.elements) {
-    if (!schema.is_schemaless() || !element.properties || element.labels.empty()) continue;
-    const auto convert = [&](const std::string& name, Expression value) {
-      const auto plan =
-          planned_time_of(schema, {element.is_edge, element.labels, name}, element.span);
-      return plan ? plan->stored(std::move(value), Conversion::Day::none, failure)
-                  : std::move(value);
-    };
-    Expression& map = *element.properties;
-    if (map.kind == Expression::Kind::map) {
-      for (std::size_t i = 0; i < map.names.size(); ++i)
-        map.operands[i] = convert(map.names[i], std::move(map.operands[i]));
-    } else if (map.kind == Expression::Kind::literal && map.value.is(datum::Type::map)) {
-      Datum::Map entries = map.value.entries();
-      for (auto& [name, value] : entries) value = convert(name, algebra::literal(value)).value;
-      map.value = Datum::map(std::move(entries));
-    }
-  }
-  return failure;
-}
-
 }  // namespace braid::cypher

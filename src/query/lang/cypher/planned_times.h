@@ -34,7 +34,4 @@ struct PlannedTime {
                            Conversion::Day day) const;
 };
 
-/// Makes a MERGE store the dates and instants that it has looked for.
-Status store_planned_times(algebra::Create& create, const schema::Schema& schema);
-
 }  // namespace braid::cypher

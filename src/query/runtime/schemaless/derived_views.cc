@@ -94,9 +94,11 @@ ViewCache::Key DerivedViews::label_sample(TableId table, std::string_view label)
 }
 
 ViewCache::Key DerivedViews::row_census(const table::Image& image, TableId table,
-                                        std::string_view label) {
+                                        std::string_view label,
+                                        std::optional<std::string_view> inside) {
   base::ByteWriter name;
   name.bytes(label);
+  if (inside) name.bytes(*inside);
   return {ViewCache::Kind::kRowCensus, table,
           image.may_hide(table) ? image.filter().get() : nullptr, std::move(name).take()};
 }
@@ -319,10 +321,12 @@ Result<ViewCache::Version> DerivedViews::make_row_census(const Key& key,
                                                          const Relatives& relatives) const {
   using index::RowCensus;
   BRAID_ASSIGN(const auto rows, source_.views.rows(source_.image, key.table, may_go_on_));
+  base::ByteReader name(key.name);
+  const std::string label(name.bytes());
+  const auto inside = name.remaining() > 0 ? std::optional(name.bytes()) : std::nullopt;
   BRAID_ASSIGN(const auto made,
-               RowCensus::of({source_.image, source_.indexes, may_go_on_}, key.table,
-                             std::string(base::ByteReader(key.name).bytes()), rows,
-                             std::static_pointer_cast<const RowCensus>(relatives.similar)));
+               RowCensus::of({source_.image, source_.indexes, may_go_on_}, key.table, label, rows,
+                             std::static_pointer_cast<const RowCensus>(relatives.similar), inside));
   return ViewCache::Version{.view = made,
                             .written_at = rows->written_at(),
                             .delta_bytes = made->charge.bytes() + (rows->memory_bytes() / 256)};

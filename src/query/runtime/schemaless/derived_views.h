@@ -10,6 +10,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -38,8 +39,9 @@ class DerivedViews {
   /// Of a LabelSample.
   static Key label_sample(TableId table, std::string_view label);
   /// Of an index::RowCensus of the image's visible rows. An empty label stands for all rows, and a
-  /// typed table requires that.
-  static Key row_census(const table::Image& image, TableId table, std::string_view label);
+  /// typed table requires that. `inside`: as for index::RowCensus::of().
+  static Key row_census(const table::Image& image, TableId table, std::string_view label,
+                        std::optional<std::string_view> inside = {});
   /// Of an index::EdgeCensus of its visible rows. Requires: the schema has an edge type.
   static Key edge_census(const table::Image& image, const index::NameFilter& targets);
 

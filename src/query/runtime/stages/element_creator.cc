@@ -16,7 +16,7 @@ ElementCreator::ElementCreator(Context& context, const algebra::Create::Element&
       rejects_nulls_(rejects_nulls),
       derived_ids_(rejects_nulls ? context.graph.changes().derived_ids.get() : nullptr),
       kind_{element.labels},
-      types_(context) {
+      types_(TypeKeeper::of(context)) {
   if (!element.properties || element.properties->kind != Expression::Kind::map) return;
   const std::vector<std::string>& names = element.properties->names;
   names_.reserve(names.size());
@@ -66,7 +66,7 @@ Result<Element> ElementCreator::write(std::size_t row, Element source, Element t
   if (!map.is(Type::map)) return datum::wrong_type("a pattern", "a Map of properties", map);
   Datum::Map entries;
   const bool may_be_element = map.find("@id") != nullptr;
-  if (may_be_element) types_.remove_element_members(element_.given, entries = map.entries());
+  if (may_be_element) types_.remove_element_members(element_.origin, entries = map.entries());
   for (const auto& [text, value] : may_be_element ? entries : map.entries()) {
     GraphWriter::PropertyName name{text};
     BRAID_TRY(assign(created, name, value));
@@ -83,16 +83,16 @@ Result<Element> ElementCreator::add_row(GraphWriter::NewRows& kind, Element sour
 }
 
 Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, Datum value) {
+  if (types_.applies_to(element_.origin)) {
+    const TypeKeeper::Origin origin = member_of(element_.origin, name.text);
+    BRAID_ASSIGN(value, rejects_nulls_ ? types_.keep_in_pattern(origin, created, name.text, value)
+                                       : types_.keep(origin, created, name.text, value));
+  }
   if (rejects_nulls_ && !datum::compare(datum::Comparison::equal, value, value).value_or(false)) {
     return datum::fault("SemanticError", "MergeReadOwnWrites",
                         fmt::format("MERGE can never match the property {}, which is null or "
                                     "NaN; assign it with SET instead",
                                     name.text));
-  }
-  if (types_.applies_to(element_.given)) {
-    const TypeKeeper::Given given = member_of(element_.given, name.text);
-    BRAID_ASSIGN(value, rejects_nulls_ ? types_.keep_in_pattern(given, created, name.text, value)
-                                       : types_.keep(given, created, name.text, value));
   }
   if (rejects_nulls_) context_.writer->add_to_pattern(name.text, value);
   if (!value.is_null()) ++context_.writer->counts().properties_set;
@@ -124,9 +124,10 @@ bool ElementCreator::may_have_successor() {
 }
 
 Datum::Map ElementCreator::given_values(std::size_t row) const {
-  if (names_.empty()) return element_.properties->value.entries();
-  Datum::Map given;
+  Datum::Map given = names_.empty() ? element_.properties->value.entries() : Datum::Map();
   for (const auto& [name, column] : names_) given.emplace_back(name.text, (*values_[column])[row]);
+  for (auto& [name, value] : given)
+    value = types_.in_column(member_of(element_.origin, name), element_.labels, name, value);
   return given;
 }
 

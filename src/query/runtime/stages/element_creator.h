@@ -36,7 +36,7 @@ class ElementCreator {
  private:
   Result<Element> write(std::size_t row, Element source, Element target);
   Result<Element> add_row(GraphWriter::NewRows& kind, Element source, Element target);
-  /// Returns the properties of the pattern. Requires: may_have_successor().
+  /// Returns the properties of the pattern, as they are stored. Requires: may_have_successor().
   Datum::Map given_values(std::size_t row) const;
   Result<bool> fits(Element node, const Datum::Map& given, const table::DeclaredKey& key);
   Status assign(Element created, GraphWriter::PropertyName& name, Datum value);
@@ -52,7 +52,7 @@ class ElementCreator {
   std::vector<std::pair<GraphWriter::PropertyName, std::size_t>> names_;
   std::vector<ColumnPointer> values_;
   ColumnPointer dynamic_labels_;
-  TypeKeeper types_;
+  TypeKeeper& types_;
   /// The declared keys that the pattern gives, with their tables.
   std::vector<std::pair<TableId, table::DeclaredKey>> keys_;
 };

@@ -2,54 +2,17 @@
 #include "query/runtime/stages/type_keeper.h"
 
 #include <algorithm>
-#include <cmath>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "base/util/ascii.h"
 #include "base/value/document.h"
-#include "base/value/point.h"
-#include "storage/index/secondary.h"
-#include "storage/table/schemaless_row.h"
 
 namespace braid::runtime {
 namespace {
 
 using columnar::Notation;
 using GivenOrigin = algebra::GivenValue::Origin;
-
-/// False if no model can change the value. It spares most values the search for a model.
-bool may_have_lost_type(const Datum& value, Notation notation, bool is_replacing) {
-  const auto may = [&](const Datum& part) {
-    return may_have_lost_type(part, notation, is_replacing);
-  };
-  switch (value.type()) {
-    case Type::integer:
-    case Type::natural: return true;
-    case Type::null:
-    case Type::duration: return is_replacing && notation == Notation::kFrame;
-    case Type::local_date_time: return notation == Notation::kFrame;
-    case Type::real: return is_replacing && std::trunc(value.as_real()) == value.as_real();
-    case Type::string: {
-      // Any word may be base 64, so only bytes that are replaced are a model.
-      const std::string_view text = value.text();
-      return is_replacing || text == "NaN" || text == "Infinity" ||
-             text.starts_with(columnar::kPointPrefix) ||
-             (!text.empty() && (base::is_digit(text[0]) || text.find_first_of("+-P[{") == 0));
-    }
-    case Type::list:
-      for (std::size_t i = 0; i < value.size(); ++i) {
-        if (may(value.element(i))) return true;
-      }
-      return false;
-    case Type::map:
-      return std::ranges::any_of(value.entries(), [&](const auto& entry) {
-        return entry.first.starts_with('$') || may(entry.second);
-      });
-    default: return false;
-  }
-}
 
 /// A value of the type, or null if nothing can have lost that type.
 Value example_of(const columnar::PropertyType& type) {
@@ -90,53 +53,87 @@ Result<Value> without_elements(const Datum& value) {
   });
 }
 
+Result<Datum> restore_datum(const algebra::GivenValue& given, std::string_view name,
+                            const Datum& value, const Value& model, columnar::Restoring how) {
+  const Result<Value> plain = without_elements(value);
+  if (!plain) return value;  // the write refuses it
+  const Result<Value> restored = restore_given(given, *plain, model, how);
+  if (!restored) {
+    return restored.error()
+        .prefixed(fmt::format("the property {}", name))
+        .with("field", std::string(name));
+  }
+  return *restored == *plain ? value : datum::from_value(*restored);
+}
+
 }  // namespace
 
-std::optional<Notation> TypeKeeper::notation_of(const Given& given) const {
+TypeKeeper& TypeKeeper::of(Context& context) {
+  if (context.types == nullptr) context.types = std::make_shared<TypeKeeper>(context);
+  return *context.types;
+}
+
+TypeKeeper::TypeKeeper(Context& context)
+    : context_(context),
+      columns_(context.graph.schema(), context.request.open_column),
+      stored_types_(context.graph.context()),
+      memory_(context.budget) {}
+
+std::optional<Notation> TypeKeeper::notation_of(const Origin& origin) const {
   const std::vector<Datum>& parameters = context_.request.parameters;
-  if (given == nullptr || given->notation >= parameters.size()) return std::nullopt;
-  return static_cast<Notation>(parameters[given->notation].bits());
+  if (origin.given == nullptr || origin.given->notation >= parameters.size()) return std::nullopt;
+  return static_cast<Notation>(parameters[origin.given->notation].bits());
 }
 
-Result<const std::vector<Value>*> TypeKeeper::first_rows(TableId table, const std::string& label) {
-  constexpr std::size_t kRowsMax = 8;
-  const auto [at, is_new] = first_rows_.try_emplace({table, label});
-  std::vector<Value>& rows = at->second;
-  if (!is_new) return &rows;
-  // These rows are not in the read set: each insert would conflict with every other.
-  const table::Image& image = context_.source.image;
-  const index::Lookup lookup{.table = table, .by_label = true, .equal = {Value(label)}};
-  BRAID_ASSIGN(const auto cursor, index::open(image, lookup, context_.source.indexes));
-  while (rows.size() < kRowsMax) {
-    BRAID_TRY(context_.budget.step());
-    BRAID_ASSIGN(const std::optional<index::Match> match, cursor->next());
-    if (!match) break;
-    BRAID_ASSIGN(const table::StoredRow stored, image.read(table, match->pointer));
-    if (table::has_label_or_type(stored.row, {&label, 1}))
-      rows.emplace_back(table::schemaless_properties(stored.row));
-  }
-  return &rows;
-}
-
-Result<Value> TypeKeeper::model_for_new(Element element, std::string_view name) {
-  const schema::RecordType& type = context_.graph.table_of(element).type();
+Result<const TypeKeeper::Column*> TypeKeeper::column_of(Element element, std::string_view name) {
+  if (columns_.named(name).empty()) return static_cast<const Column*>(nullptr);
   BRAID_ASSIGN(const auto labels, context_.graph.labels(element));
-  const Value* model = nullptr;
-  for (const std::string& label : std::vector<std::string>(labels.begin(), labels.end())) {
-    BRAID_ASSIGN(const std::vector<Value>* const rows, first_rows(type.id, label));
-    for (const Value& row : *rows) {
-      const Value* const value = columnar::find_member(*row.as<Value::Object>(), name);
-      if (value == nullptr) continue;
-      if (model != nullptr && !columnar::is_same_type(*model, *value)) return Value();
-      if (model == nullptr) model = value;
-    }
-  }
-  return model != nullptr && !model->is<Blob>() ? *model : Value();
+  return columns_.find(is_edge(element), labels, name);
 }
 
-Result<Datum> TypeKeeper::keep(const Given& given, Element element, std::string_view name,
-                               Datum value) {
-  const std::optional<Notation> notation = notation_of(given);
+Result<Datum> TypeKeeper::convert(const Origin& origin, Element element, std::string_view name,
+                                  const Datum& value) {
+  BRAID_TRY(context_.budget.step(1 + (value.total_bytes() / sizeof(Datum))));
+  BRAID_ASSIGN(const auto labels, context_.graph.labels(element));
+  return columns_.convert(is_edge(element), labels, name, value, origin.stated.get());
+}
+
+Datum TypeKeeper::in_column(const Origin& origin, const std::vector<std::string>& labels,
+                            std::string_view name, const Datum& value) {
+  const std::vector<std::string_view> views(labels.begin(), labels.end());
+  const Result<Datum> converted = columns_.convert(false, views, name, value, origin.stated.get());
+  return converted ? *converted : value;
+}
+
+Result<Datum> TypeKeeper::keep_in_column(const Origin& origin, const Column& column,
+                                         Element element, const Datum& value) {
+  const std::optional<Notation> notation = notation_of(origin);
+  const bool may_be_restored = notation && may_have_lost_type(value, *notation, true);
+  Result<Datum> converted = convert(origin, element, column.name, value);
+  if (converted && !may_be_restored) return converted;
+  const Result<Datum> stored = context_.graph.property(element, column.name);
+  if (!stored) return stored.error().kind() == ErrorKind::kCorrupt ? stored : converted;
+  // A stored value can be written back, even if the column would not take it.
+  if (!converted && std::is_eq(datum::order(*stored, value))) return value;
+  if (!may_be_restored || (value.is(Type::string) && stored->is(Type::string))) return converted;
+  columnar::Restoring how{*notation, true, *notation == Notation::kJson};
+  if (!stored->is_null()) {
+    BRAID_ASSIGN(const Value model, without_elements(*stored));
+    Result<Datum> restored = restore_datum(*origin.given, column.name, value, model, how);
+    const bool is_rounded = !restored && value.is_number();
+    if (is_rounded || (restored && std::is_eq(datum::order(*restored, *stored)))) return restored;
+  }
+  if (!converted || value.is(Type::string)) return converted;
+  // What remains to be read is extended JSON, and the timestamps that a frame has for dates.
+  how.is_replaced = false;
+  const bool has_timestamps = *notation == Notation::kFrame && column.word == "date";
+  return restore_datum(*origin.given, column.name, *converted,
+                       has_timestamps ? Value(Date()) : Value(), how);
+}
+
+Result<Datum> TypeKeeper::restore(const Origin& origin, Element element, std::string_view name,
+                                  Datum value) {
+  const std::optional<Notation> notation = notation_of(origin);
   if (!notation || !may_have_lost_type(value, *notation, true)) return value;
   const schema::RecordType& type = context_.graph.table_of(element).type();
   const schema::Property* const declared = type.is_schemaless ? nullptr : type.property(name);
@@ -156,26 +153,46 @@ Result<Datum> TypeKeeper::keep(const Given& given, Element element, std::string_
     BRAID_ASSIGN(model, without_elements(*stored));
   } else if (type.is_schemaless) {
     if (!may_have_lost_type(value, *notation, false)) return value;
-    BRAID_ASSIGN(model, model_for_new(element, name));
+    BRAID_ASSIGN(const auto labels, context_.graph.labels(element));
+    const StoredTypes::Property property{
+        is_edge(element), {labels.begin(), labels.end()}, std::string(name)};
+    BRAID_ASSIGN(model, stored_types_.model_for(property, value, how));
   }
   if (stored->is(Type::list) && model.is_null()) model = Value::List();
-  const Result<Value> plain = without_elements(value);
-  if (!plain) return value;  // the write refuses it
   BRAID_TRY(context_.budget.step(value.total_bytes() / sizeof(Datum)));
-  const Result<Value> restored = restore_given(*given, *plain, model, how);
-  if (!restored) {
-    return restored.error()
-        .prefixed(fmt::format("the property {}", name))
-        .with("field", std::string(name));
-  }
-  return *restored == *plain ? value : datum::from_value(*restored);
+  return restore_datum(*origin.given, name, value, model, how);
 }
 
-Result<Datum> TypeKeeper::keep_in_pattern(const Given& given, Element created,
+Status TypeKeeper::set_fixed(Element element, std::string_view name, bool is_fixed) {
+  constexpr std::uint64_t kEntryBytes = 64;
+  const std::span<const Column> columns = columns_.named(name);
+  if (columns.empty()) return Unit{};
+  const std::pair cell(element, columns.front().name);
+  if (!is_fixed) fixed_.erase(cell);
+  return is_fixed && fixed_.insert(cell).second ? memory_.grow(kEntryBytes) : Status(Unit{});
+}
+
+Result<Datum> TypeKeeper::keep(const Origin& origin, Element element, std::string_view name,
+                               Datum value) {
+  if (value.is_null() && notation_of(origin) != Notation::kFrame) return value;
+  BRAID_ASSIGN(const Column* const column, column_of(element, name));
+  if (column != nullptr) return keep_in_column(origin, *column, element, value);
+  BRAID_TRY(set_fixed(element, name, origin.stated != nullptr && origin.stated->covers(value)));
+  return restore(origin, element, name, std::move(value));
+}
+
+Result<Datum> TypeKeeper::keep_in_pattern(const Origin& origin, Element created,
                                           std::string_view name, const Datum& value) {
-  if (!applies_to(given) || !context_.graph.schema().is_schemaless()) return value;
-  BRAID_ASSIGN(Datum kept, keep(given, created, name, value));
-  if (datum::compare(datum::Comparison::equal, kept, value).value_or(false)) return kept;
+  if (!context_.graph.schema().is_schemaless()) return value;
+  BRAID_ASSIGN(const Column* const column, column_of(created, name));
+  Datum sought = value;
+  if (column != nullptr) {
+    BRAID_ASSIGN(sought, convert(origin, created, name, value));
+  }
+  if (!notation_of(origin) && column != nullptr) return sought;
+  BRAID_ASSIGN(Datum kept, keep(origin, created, name, value));
+  if (column == nullptr) BRAID_TRY(set_fixed(created, name, true));
+  if (std::is_eq(datum::order(kept, sought))) return kept;
   return datum::fault("TypeError", "InvalidPropertyType",
                       fmt::format("MERGE cannot match the property {}: this {} stands for a {}",
                                   name, name_of(value.type()), name_of(kept.type())))
@@ -184,11 +201,44 @@ Result<Datum> TypeKeeper::keep_in_pattern(const Given& given, Element created,
             "state its type with a function such as date() or toString(), or assign it with SET");
 }
 
-void TypeKeeper::remove_element_members(const Given& given, Datum::Map& entries) const {
+Result<Datum> TypeKeeper::keep_moved(Element from, Element to, std::string_view name, Datum value) {
+  BRAID_ASSIGN(const Column* const column, column_of(from, name));
+  return column != nullptr ? value : keep({}, to, name, std::move(value));
+}
+
+Status TypeKeeper::set_property(const Origin& origin, Element element,
+                                GraphWriter::PropertyName& name, Datum value) {
+  if (applies_to(origin)) {
+    BRAID_ASSIGN(value, keep(origin, element, name.text, std::move(value)));
+  }
+  return context_.writer->set_property(element, name, std::move(value));
+}
+
+Status TypeKeeper::set_labels(Element node, const std::vector<std::string>& labels,
+                              bool are_present) {
+  const Draft* const draft = context_.graph.changes().find(node);
+  if (!are_present || columns_.empty() || draft == nullptr)
+    return context_.writer->set_labels(node, labels, are_present);
+  std::vector<std::pair<std::string_view, Datum>> unconverted;
+  for (const auto& [name, value] : draft->assigned) {
+    BRAID_ASSIGN(const Column* const column, column_of(node, name));
+    if (column == nullptr && !fixed_.contains({node, name})) unconverted.emplace_back(name, value);
+  }
+  BRAID_TRY(context_.writer->set_labels(node, labels, true));
+  for (const auto& [text, value] : unconverted) {
+    BRAID_ASSIGN(Datum converted, convert({}, node, text, value));
+    if (converted.is_identical(value)) continue;
+    GraphWriter::PropertyName name{text};
+    BRAID_TRY(context_.writer->write_property(node, name, std::move(converted)));
+  }
+  return Unit{};
+}
+
+void TypeKeeper::remove_element_members(const Origin& origin, Datum::Map& entries) const {
   const auto has = [&](std::string_view name) {
     return std::ranges::count(entries, name, &Datum::Map::value_type::first) > 0;
   };
-  if (!applies_to(given) || given->origin == GivenOrigin::members || !has("@id") ||
+  if (!notation_of(origin) || origin.given->origin == GivenOrigin::members || !has("@id") ||
       !(has("@labels") || has("@type")))
     return;
   std::erase_if(entries, [](const auto& entry) {

@@ -64,7 +64,7 @@ class UpdateStage final : public Stage {
       : Stage(context, op),
         items_(details<algebra::Update>().items),
         may_keep_columns_(items_.size() <= kColumnsMax && are_items_independent(items_)),
-        types_(context),
+        types_(TypeKeeper::of(context)),
         memory_(context.budget) {}
 
   void reset(const Batch& argument) override {
@@ -150,12 +150,9 @@ class UpdateStage final : public Stage {
     std::vector<GraphWriter::PropertyName> names(items_.size());
     for (std::size_t i = 0; i < names.size(); ++i) names[i].text = items_[i].names[0];
     return take_columns([&](std::size_t i, Element target, Datum value) -> Status {
-      if (const UpdateItem& item = items_[i]; types_.applies_to(item.given)) {
-        BRAID_ASSIGN(value, types_.keep(item.given, target, item.names[0], std::move(value)));
-      }
       record(items_[i], target, items_[i].names[0]);
       context_.writer->set_span(items_[i].span);
-      return context_.writer->set_property(target, names[i], std::move(value));
+      return types_.set_property(items_[i].origin, target, names[i], std::move(value));
     });
   }
 
@@ -241,8 +238,8 @@ class UpdateStage final : public Stage {
     for (std::string& name : names) {
       Datum value;
       if (const auto found = update.assigned.find(name); found != update.assigned.end()) {
-        BRAID_ASSIGN(value,
-                     context_.writer->stored_form(update.element, name, found->second.value));
+        BRAID_ASSIGN(value, kept_value(update.element, name, found->second));
+        BRAID_ASSIGN(value, context_.writer->stored_form(update.element, name, value));
       } else if (update.replaced_by == nullptr) {
         BRAID_ASSIGN(value, context_.graph.property(update.element, name));
       }
@@ -278,7 +275,7 @@ class UpdateStage final : public Stage {
     if (value.is_element() && item.assignment != algebra::Assignment::unrecorded &&
         context_.recorder)
       context_.recorder->note_all_read(value.bits(), algebra::Use::read);
-    types_.remove_element_members(item.given, entries);
+    types_.remove_element_members(item.origin, entries);
     const bool replaces = item.kind == UpdateItem::Kind::replace_properties;
     if (replaces) discard_assigned(update, item, entries);
     for (auto& [name, entry] : entries) BRAID_TRY(assign(update, name, {std::move(entry), &item}));
@@ -312,17 +309,31 @@ class UpdateStage final : public Stage {
     return is_new ? memory_.grow(kEntryBytes + name.size()) : Status(Unit{});
   }
 
-  Status keep_type(Element element, const std::string& name, PendingUpdate::Assigned& assigned) {
+  Result<Datum> kept_value(Element element, const std::string& name,
+                           const PendingUpdate::Assigned& assigned) {
     const UpdateItem& item = *assigned.item;
-    if (assigned.is_dropped || !types_.applies_to(item.given)) return Unit{};
+    if (assigned.is_dropped || !types_.applies_to(item.origin)) return assigned.value;
     const bool is_one = item.kind == UpdateItem::Kind::set_property;
-    BRAID_ASSIGN(assigned.value, types_.keep(is_one ? item.given : member_of(item.given, name),
-                                             element, name, std::move(assigned.value)));
+    return types_.keep(is_one ? item.origin : member_of(item.origin, name), element, name,
+                       assigned.value);
+  }
+
+  Status write_labels(const PendingUpdate& update) {
+    for (const UpdateItem* const item : update.label_changes) {
+      context_.writer->set_span(item->span);
+      const bool adds = item->kind == UpdateItem::Kind::add_labels;
+      BRAID_TRY(located(types_.set_labels(update.element, item->names, adds), item->span));
+      const auto more = update.dynamic_labels.find(item);
+      if (more == update.dynamic_labels.end()) continue;
+      const std::vector<std::string> labels(more->second.begin(), more->second.end());
+      BRAID_TRY(located(types_.set_labels(update.element, labels, adds), item->span));
+    }
     return Unit{};
   }
 
   Status write(PendingUpdate update) {
     GraphWriter& writer = *context_.writer;
+    BRAID_TRY(write_labels(update));  // they decide the types of the values
     if (const UpdateItem* const item = update.replaced_by) {
       BRAID_TRY(located(context_.graph.check_exists(update.element), item->span));
       BRAID_ASSIGN(const Datum::Map old, context_.graph.properties(update.element));
@@ -334,19 +345,11 @@ class UpdateStage final : public Stage {
     }
     for (auto& [text, assigned] : update.assigned) {
       GraphWriter::PropertyName name{text};
-      BRAID_TRY(located(keep_type(update.element, text, assigned), assigned.item->span));
+      BRAID_ASSIGN(assigned.value,
+                   located(kept_value(update.element, text, assigned), assigned.item->span));
       writer.set_span(assigned.item->span);
       BRAID_TRY(located(writer.write_property(update.element, name, std::move(assigned.value)),
                         assigned.item->span));
-    }
-    for (const UpdateItem* const item : update.label_changes) {
-      writer.set_span(item->span);
-      const bool adds = item->kind == UpdateItem::Kind::add_labels;
-      BRAID_TRY(located(writer.set_labels(update.element, item->names, adds), item->span));
-      const auto more = update.dynamic_labels.find(item);
-      if (more == update.dynamic_labels.end()) continue;
-      const std::vector<std::string> labels(more->second.begin(), more->second.end());
-      BRAID_TRY(located(writer.set_labels(update.element, labels, adds), item->span));
     }
     return Unit{};
   }
@@ -358,7 +361,7 @@ class UpdateStage final : public Stage {
   std::pmr::monotonic_buffer_resource arena_{kArenaBytes};
   std::vector<PendingUpdate> pending_;
   ElementMap positions_;
-  TypeKeeper types_;
+  TypeKeeper& types_;
   datum::Reservation memory_;
 };
 
