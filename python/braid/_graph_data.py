@@ -192,8 +192,8 @@ class DataMethods(CloneMethods):
 
         Args:
             *sources: The names of the sources. The default is all that have a location.
-            **options: `infer`, `strategy`, `resolve`, `dry_run`, `accept`, `memory` and those of
-                `**write`.
+            **options: `infer`, `strategy`, `resolve`, `dry_run`, `accept`, `skip_bad_rows`,
+                `memory` and those of `**write`.
 
         Returns:
             The receipt.

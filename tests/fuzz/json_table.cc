@@ -27,8 +27,9 @@ braid::Status describe(std::string_view text, std::size_t piece_bytes,
     return all(to, std::min(size, piece_bytes));
   };
   braid::load::Warnings warnings;
-  BRAID_ASSIGN(auto opened, braid::tabular::open_json(
-                                {.name = "a.json", .bytes = pieces, .options = options}, &warnings));
+  BRAID_ASSIGN(auto opened,
+               braid::tabular::open_json({.name = "a.json", .bytes = pieces, .options = options},
+                                         &warnings));
   if (opened.tables != nullptr) return braid::Unit{};  // node_link.cc reads these
   if (opened.table == nullptr) {
     for (char byte = 0; *opened.records(&byte, 1) == 1;) out += byte;

@@ -36,11 +36,14 @@ Status check_refresh_options(const LoadOptions& options, bool is_proposal) {
         .with("field", "from")
         .with("remedy", "<@branch create|create the branch> first"_refs);
   }
-  if (!options.skip_bad_rows || options.dry_run) return Unit{};
-  return Error(ErrorCode::bad_request,
-               "a refresh cannot skip bad rows: it would delete their stored versions")
-      .with("field", "skip_bad_rows")
-      .with("remedy", "add <dry_run> to collect the bad rows, and correct them"_refs);
+  return Unit{};
+}
+
+std::vector<LoadSource> without_bytes(const std::vector<LoadSource>& sources) {
+  std::vector<LoadSource> inputs;
+  inputs.reserve(sources.size());
+  for (const LoadSource& each : sources) inputs.push_back({each.name, {}, each.options});
+  return inputs;
 }
 
 Result<MergeResult> run_refresh(GraphCore& core, merge::Refresh& refresh,
@@ -102,10 +105,19 @@ Result<Receipt> refresh_in_stages(Graph& graph, std::vector<LoadSource> sources,
     merge::Refresh refresh(*writer, core.revision_mutex(), own, stages);
     BRAID_ASSIGN(auto answer, refresh.answer(written, sources, requested));
     if (answer) return report_refresh(*std::move(answer), own);
+    const std::vector<LoadSource> inputs = without_bytes(sources);
     Result<MergeResult> result =
         run_refresh(core, refresh, std::move(sources), std::move(requested), own, detour);
     auto rows = result && own.dry_run ? refresh.changed_rows() : std::vector<RowDiff>();
     static_cast<void>(refresh.release().ok());  // the next refresh repeats it
+    // The refresh has ended, whether or not that can be recorded.
+    const bool has_conflicts = result && result->outcome == MergeResult::Outcome::kConflicts;
+    const Error conflicts(ErrorCode::merge_conflicts, "the refresh has conflicts");
+    const Status recorded =
+        result && !has_conflicts
+            ? refresh.record_success(detour != nullptr)
+            : refresh.record_refusal(has_conflicts ? conflicts : result.error(), inputs);
+    static_cast<void>(recorded.ok());
     BRAID_TRY(result);
     BRAID_TRY(rows);
     return report_refresh(*std::move(result), own, *std::move(rows));
@@ -113,6 +125,20 @@ Result<Receipt> refresh_in_stages(Graph& graph, std::vector<LoadSource> sources,
   return permit.run({need::change(written, "load"), need::read(options.branch), need::read(written),
                      need::all_rows()},
                     work);
+}
+
+Status record_refusal(Graph& graph, const std::vector<LoadSource>& inputs,
+                      const LoadOptions& options, const Error& error) {
+  const Permit permit(graph);
+  const auto work = [&](GraphCore& core) -> Status {
+    BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+    const LoadOptions own = *permit.options(options);
+    const ProgressFunction no_stages;
+    return merge::Refresh(*writer, core.revision_mutex(), own, no_stages)
+        .record_refusal(error, inputs);
+  };
+  return permit.run(
+      {need::change(options.branch, "load"), need::read(options.branch), need::all_rows()}, work);
 }
 
 }  // namespace braid::engine

@@ -24,5 +24,8 @@ Result<Receipt> refresh_in_stages(Graph& graph, std::vector<LoadSource> sources,
                                   const LoadOptions& options, const ProgressFunction& stages,
                                   std::vector<LoadSource> requested,
                                   const RefreshDetour* detour = nullptr);
+/// Records the outcome of a refresh that was refused before refresh_in_stages() was called.
+Status record_refusal(Graph& graph, const std::vector<LoadSource>& inputs,
+                      const LoadOptions& options, const Error& error);
 
 }  // namespace braid::engine

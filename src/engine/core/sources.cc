@@ -16,6 +16,7 @@
 #include "storage/schema/load_declaration.h"
 #include "storage/table/row_hash.h"
 #include "txn/load/refresh.h"
+#include "txn/load/source_outcomes.h"
 #include "txn/load/source_readings.h"
 
 namespace braid::engine {
@@ -28,7 +29,9 @@ Result<Value> with_sources(const Permit& permit, std::string_view branch, const 
     BRAID_ASSIGN(auto root, core.root());
     const history::Store store = history::with_budget(core.store(), permit.caller().get());
     BRAID_ASSIGN(const auto target, merge::head_view(store, std::move(root), branch));
-    BRAID_ASSIGN(const write::Suppliers all, merge::sources_of(store, target));
+    BRAID_ASSIGN(write::Suppliers all, merge::sources_of(store, target));
+    BRAID_ASSIGN(all.outcomes,
+                 write::latest_outcomes(*target.root, target.branch.incarnation, all));
     return work(core, target.image.schema(), all);
   });
 }
@@ -52,25 +55,27 @@ std::vector<std::string> types_of(const write::Supplier& supplier, const schema:
 /// Gives the spellings of columns as the option that replaces them, and adds the columns if they
 /// differ.
 void add_shown_options(const SourceOptions& options, SourceOptions& shown) {
-  using namespace tabular;
-  const auto add = [&](Option option) {
+  const auto add = [&](tabular::Option option) {
     if (std::ranges::count(shown, option) == 0) shown.push_back(std::move(option));
   };
   std::map<std::string, std::map<std::string, std::vector<std::string>>> spellings;
-  for (const Option& each : options) {
-    if (const auto names = each.first == kSpelling ? name_pair_of(each.second) : std::nullopt) {
-      spellings[std::string(matter_of(each))][names->second].push_back(names->first);
-    } else if (!is_one_of(each.first, {kHeaderNames, kSignedColumn, kWasUtf8, kBothMarks,
-                                       kDelimiters, kSetByUser}) &&
-               each != Option("delimiter", ",")) {
+  for (const tabular::Option& each : options) {
+    if (const auto names =
+            each.first == tabular::kSpelling ? tabular::name_pair_of(each.second) : std::nullopt) {
+      spellings[std::string(tabular::matter_of(each))][names->second].push_back(names->first);
+    } else if (!tabular::is_one_of(
+                   each.first, {tabular::kHeaderNames, tabular::kSignedColumn, tabular::kWasUtf8,
+                                tabular::kBothMarks, tabular::kDelimiters, tabular::kSetByUser}) &&
+               each != tabular::Option("delimiter", ",")) {
       add(each);
     }
   }
   for (const auto& [matter, words] : spellings) {
-    const std::string_view general = option_in(options, matter);
+    const std::string_view general = tabular::option_in(options, matter);
     for (const auto& [word, columns] : words) {
       const bool is_for_all = general == word || (general.empty() && words.size() == 1);
-      add({matter, is_for_all ? word : fmt::format("{} for {}", word, join_words(columns, ", "))});
+      add({matter,
+           is_for_all ? word : fmt::format("{} for {}", word, tabular::join_words(columns, ", "))});
     }
   }
 }
@@ -194,6 +199,13 @@ Result<std::vector<SourceInfo>> list_sources(const Graph& graph, std::string_vie
             {is_file ? reading.location : "", is_file ? write::path_of(reading, core.folder()) : "",
              shown_options(source, reading, schema), tabular::other_options(reading.options)});
       }
+      if (const auto found = all.outcomes.find(id); found != all.outcomes.end()) {
+        const write::SourceOutcome& last = found->second;
+        info.read_ms = last.time_ms;
+        info.read_by = core.store().names.find(last.principal).value_or(last.principal);
+        info.changes = last.changes;
+        info.refusal = last.refusal;
+      }
       infos.push_back(std::move(info));
     }
     std::ranges::sort(infos, {}, &SourceInfo::name);
@@ -283,6 +295,7 @@ Result<Receipt> change_source(Graph& graph, const SourceChange& change,
     const Result<MergeResult> result = run();
     static_cast<void>(refresh.release().ok());  // the next refresh repeats it
     BRAID_TRY(result);
+    static_cast<void>(refresh.record_success(/*is_proposal=*/false).ok());  // it is committed
     return result->receipt.value_or(Receipt());
   };
   return permit.run(

@@ -39,6 +39,11 @@ struct SourceInfo {
   bool allows_loss = false;
   /// The actor has given its locations itself.
   bool is_own = false;
+  /// How it was last read. The time is 0 if that is not known, and one of the last two is empty.
+  std::int64_t read_ms = 0;
+  std::string read_by = {};
+  std::string changes = {};
+  std::string refusal = {};
 };
 
 /// The result is sorted by name. A handle with a caller ignores `actor`.

@@ -128,8 +128,7 @@ std::string bad_row_text(const Error& error) {
 bool may_skip_rows(const Arguments& arguments) {
   const Operation& operation = arguments.operation();
   if (operation.name != "load" || arguments.has(operation.named("dry_run"))) return true;
-  const std::string mode = arguments.text(operation.named("mode"));
-  return mode != "refresh" && mode != "overwrite";
+  return arguments.text(operation.named("mode")) != "overwrite";
 }
 
 std::string failed_load_text(const Error& error, std::span<const Error> bad_rows, bool json,

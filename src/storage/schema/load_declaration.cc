@@ -56,7 +56,7 @@ constexpr ClauseForm kClauseForms[] = {
     {"skip_hyperedges", "", false, {}, {}, Use::kPreference},
     {"endpoint_key", "TYPE, COLUMN...", true, true, {}, Use::kTarget},
     {"match", "COLUMN..."},
-    {"confirmed", "", false, true, {}, Use::kNote},
+    {"confirmed", "", false, {}, {}, Use::kNote},
     {"reference", "EDGE, TYPE, COLUMN...", true, false},
     {"target", "EDGE, COLUMN...", true, false, {}, Use::kTarget},
     {"reverse", "EDGE", true, false},

@@ -17,6 +17,8 @@
 namespace braid::commit {
 
 inline constexpr const char* kCloneDomain = "clone";
+/// The domain that has the outcomes of refreshes. A clone has none of its own.
+inline constexpr const char* kSourceDomain = "source";
 /// The surface of the commit with which a clone takes the rows of its origin.
 inline constexpr std::string_view kDownloadSurface = "pull";
 

@@ -20,7 +20,7 @@ commit::DomainSet registered() {
       blob_handler(),        job_handler(),   kv_handler(),          merge_handler(),
       outbox_handler(),      work_handler(),  series_handler(),      broker_handler(),
       cross_modal_handler(), sql_handler(),   multi_graph_handler(), review_handler(),
-      fence_handler(),       clone_handler(),
+      fence_handler(),       clone_handler(), source_handler(),
   };
   return commit::DomainSet(handlers);
 }

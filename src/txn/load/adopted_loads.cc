@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "storage/table/row_hash.h"
 #include "txn/history/history.h"
 #include "txn/load/row_numbers.h"
@@ -45,6 +47,7 @@ class LoadedSources {
 
   std::vector<std::uint64_t> enter() {
     std::vector<std::uint64_t> ids;
+    std::map<std::uint64_t, std::uint64_t> loaded;
     for (const write::Supplier& input : trace_.inputs) {
       const bool is_whole = trace_.mode == Mode::kOverwrite;
       const std::uint64_t id =
@@ -58,6 +61,12 @@ class LoadedSources {
         if (is_new && only_inserts(load_)) columns->second.insert(write::Supplier::kAllColumns);
       }
       ids.push_back(id);
+      loaded[id] += input.rows;
+    }
+    for (const auto& [id, rows] : loaded) {
+      all_.outcomes[id] = {load_.time_ms, load_.principal,
+                           trace_.mode == Mode::kAppend ? write::changes_text({.added = rows})
+                                                        : fmt::format("{} loaded", rows)};
     }
     if (trace_.mode == Mode::kOverwrite) forget_overwritten(ids);
     return ids;

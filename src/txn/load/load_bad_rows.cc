@@ -30,6 +30,7 @@ std::set<TableId> overwritten_tables(const LoadRows& rows, const schema::Schema&
 Status BadRows::add(BadRow row) {
   if (options_.skip_bad_rows) {
     row.header = headers_[row.source];
+    ++skipped_[row.source];
     return deliver(std::move(row));
   }
   report_.push_back({std::move(row.error), row.source});
@@ -54,6 +55,13 @@ Status BadRows::reject(LoadRows& rows, std::size_t ordinal, const Error& error) 
   BRAID_ASSIGN(BadRow row, rows.bad_row(ordinal, error));
   BRAID_ASSIGN(const load::RowPlace place, rows.place_of(ordinal));
   return add_once(std::move(row), rows.file_of(ordinal), place);
+}
+
+void BadRows::leave_out(const std::vector<bool>& is_left_out) {
+  is_rejected_.resize(std::max(is_rejected_.size(), is_left_out.size()));
+  for (std::size_t i = 0; i < is_left_out.size(); ++i) {
+    if (is_left_out[i]) is_rejected_[i] = true;
+  }
 }
 
 Status BadRows::remove_rejected(LoadRows& rows) {

@@ -59,6 +59,11 @@ class BadRows {
   void begin_file(std::size_t source) { sources_.push_back(source); }
   /// Whether the load looks for more bad rows after the first.
   bool are_wanted() const { return options_.skip_bad_rows || options_.bad_row != nullptr; }
+  bool skips() const { return options_.skip_bad_rows; }
+  /// The number of rows of the file that were skipped so far.
+  std::uint64_t skipped_in(std::size_t file) const {
+    return skipped_.contains(file) ? skipped_.at(file) : 0;
+  }
   void set_header(std::size_t source, std::string header) { headers_[source] = std::move(header); }
   /// Returns an error if the search must stop, because the report is full or the callback failed.
   Status add(BadRow row);
@@ -76,8 +81,8 @@ class BadRows {
   }
   /// Whether the rows must keep their ordinals until remove_rejected(), which is then called.
   bool needs_ordinals() const { return options_.skip_bad_rows || foreign_keys_.skips_dangling(); }
-  /// Treats the marked rows as rejected, without reporting them. Call it before any other is.
-  void leave_out(const std::vector<bool>& is_left_out) { is_rejected_ = is_left_out; }
+  /// Treats the marked rows as rejected, without reporting them.
+  void leave_out(const std::vector<bool>& is_left_out);
   /// Treats the edges that foreign_keys() leaves out as rejected, without reporting them.
   /// screen() includes this.
   Status match_foreign_keys(const LoadRows& rows, const table::Image& image,
@@ -105,6 +110,7 @@ class BadRows {
   const LoadOptions& options_;
   const StepLimits& limits_;
   std::map<std::size_t, std::string> headers_;
+  std::map<std::size_t, std::uint64_t> skipped_;
   std::vector<std::size_t> sources_;
   std::vector<BadRow> report_;
   /// By ordinal; empty while no row is rejected.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/load/load_endpoints.h"
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -31,14 +32,14 @@ Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::R
     BRAID_TRY(limits.poll(node.ordinal));
     const schema::RecordType& type = *node.type;
     if (!types.contains(&type) || (!node.id && !type.is_keyed())) return Unit{};
-    BRAID_ASSIGN(const std::string id, table::id_of(std::move(node)));
-    return out.set({type.id, id});
+    const Result<std::string> id = table::id_of(std::move(node));
+    return id ? out.set({type.id, *id}) : Unit{};  // building the row reports the error
   });
 }
 
 Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
                               const table::BuildOptions& options, const StepLimits& limits,
-                              const table::NodeExists& exists_elsewhere) {
+                              const table::NodeExists& exists_elsewhere, BadRows* bad_rows) {
   const std::set<const schema::RecordType*> types = candidate_node_types(rows, image.schema());
   BRAID_TRY(limits.progress.begin("finding endpoints", rows.size()));
   table::SpillMap loaded(limits.seed, limits.map_bytes);
@@ -59,13 +60,23 @@ Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
     }
     return exists_elsewhere ? exists_elsewhere(nodes, id) : Result<bool>(false);
   };
+  std::map<std::size_t, Error> refused;
   const auto choose = [&](const table::RowWrite& edge,
                           table::UnknownEndpoints unknown) -> Result<const schema::EdgeType*> {
     BRAID_TRY(limits.poll(edge.ordinal));
-    return table::choose_edge_table(image.schema(), edge, unknown, exists,
-                                    kAmbiguousEndpointRemedy);
+    const schema::EdgeType* const given = image.schema().edge_type(edge.type->id);
+    if (bad_rows != nullptr && bad_rows->is_rejected(edge.ordinal)) return given;
+    auto chosen =
+        table::choose_edge_table(image.schema(), edge, unknown, exists, kAmbiguousEndpointRemedy);
+    if (chosen || bad_rows == nullptr || !bad_rows->skips() ||
+        chosen.error().detail("row") == nullptr)
+      return chosen;
+    refused.emplace(edge.ordinal, chosen.error());
+    return given;
   };
-  return rows.assign_edge_tables(choose, options.crew);
+  BRAID_TRY(rows.assign_edge_tables(choose, options.crew));
+  for (const auto& [ordinal, error] : refused) BRAID_TRY(bad_rows->reject(rows, ordinal, error));
+  return Unit{};
 }
 
 }  // namespace braid::write

@@ -25,9 +25,12 @@ Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::R
                             const StepLimits& limits, table::SpillMap& out);
 
 /// Assigns each edge to the table whose node types hold its endpoints, in `image` or in the load
-/// itself. Errors: those of table::choose_edge_table() and of the spill file.
+/// itself. Errors: those of table::choose_edge_table() and of the spill file. If `bad_rows` is
+/// given and skips rows, it takes the edges that have no such table. That requires a crew of one
+/// thread.
 Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
                               const table::BuildOptions& options, const StepLimits& limits,
-                              const table::NodeExists& exists_elsewhere = {});
+                              const table::NodeExists& exists_elsewhere = {},
+                              BadRows* bad_rows = nullptr);
 
 }  // namespace braid::write

@@ -130,12 +130,8 @@ class LoadAttempts {
 
   /// Adds what depends on the image: the tables of edges, and the edges of foreign keys.
   Status complete_rows(const table::Image& image) {
-    if (rows_.has_unknown_endpoints()) {
-      table::NodeExists in_target;
-      if (const RefreshLoad* const refresh = planned_.refresh())
-        in_target = std::bind_front(&RefreshLoad::is_in_target, refresh);
-      BRAID_TRY(resolve_endpoint_types(rows_, image, build_, limits_, in_target));
-    }
+    if (rows_.has_unknown_endpoints())
+      BRAID_TRY(resolve_endpoint_types(rows_, image, build_, limits_));
     BRAID_ASSIGN(build_.derived, planned_.derive(image));
     if (planned_.is_active()) all_ = nullptr;
     return Unit{};

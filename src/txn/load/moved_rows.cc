@@ -111,6 +111,8 @@ std::optional<std::pair<std::uint64_t, std::uint64_t>> MovedRows::example() cons
     moves[witness.row->number] = std::max(moves[witness.row->number], witness.number);
     has_text = has_text || hash != witness.row->cells.whole;
   }
+  // A row that is divided in two looks moved, but a renumbering moves many.
+  if (moves.size() < 3 || 10 * moves.size() < sample_.size()) return std::nullopt;
   // Revised figures also meet by chance, but not in most rows.
   if (!has_text && 2 * moves.size() <= sample_.size()) return std::nullopt;
   return *moves.begin();

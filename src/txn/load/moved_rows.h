@@ -33,7 +33,8 @@ class MovedRows {
   bool has_candidates() const;
   /// Takes any stored row.
   void recount(std::string_view id, const RowFields& row);
-  /// The earlier and the later number of one moved row.
+  /// The earlier and the later number of one moved row, if at least three and a tenth of the
+  /// changed rows have moved.
   std::optional<std::pair<std::uint64_t, std::uint64_t>> example() const;
 
  private:

@@ -35,7 +35,7 @@ Status PlannedAttempts::identify(const table::Image& image) {
   if (rows_.refresh != nullptr) {
     BRAID_TRY(match_rows(rows_, image));
     BRAID_TRY(rows_.refresh->leave_out_erased(rows_, image));
-    if (rows_.rows.has_unknown_endpoints()) return Unit{};
+    BRAID_TRY(rows_.refresh->resolve_endpoints(rows_, image));
     // The rows are checked next, which needs their endpoints.
     BRAID_TRY(rows_.refresh->survey(rows_, image));
     return rows_.refresh->borrow_endpoints(rows_, image);
@@ -75,9 +75,9 @@ Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive(
 Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive_for_refresh(
     const table::Image& image) {
   if (!std::exchange(is_repeated_, true)) {
-    BRAID_TRY(rows_.refresh->survey(rows_, image));
     derived_ = std::make_shared<table::DerivedEdges>();
     if (is_active()) BRAID_TRY(add_reference_edges(rows_, image, *derived_, reads_));
+    BRAID_TRY(rows_.refresh->judge_losses(rows_, image, *derived_));
     BRAID_TRY(rows_.refresh->borrow_endpoints(rows_, image));
   }
   return std::shared_ptr<const table::DerivedEdges>(derived_);

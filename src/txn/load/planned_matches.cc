@@ -9,7 +9,6 @@
 // If a column was widened to String, each comparison is repeated *loosely* for the rows that are
 // left, with its texts read as the values that they once were.
 #include <algorithm>
-#include <chrono>
 #include <set>
 #include <utility>
 
@@ -17,48 +16,16 @@
 #include <fmt/ranges.h>
 
 #include "base/env/cap.h"
-#include "base/util/ascii.h"
 #include "base/util/quoting.h"
 #include "formats/input/tabular/mapping/hints.h"
-#include "formats/input/written_time.h"
 #include "storage/table/label_scan.h"
+#include "txn/load/matched_times.h"
 #include "txn/load/planned_rows.h"
 #include "txn/load/refresh_load.h"
 #include "txn/load/widened_columns.h"
 
 namespace braid::write {
 namespace {
-
-DateOrder planned_date_order(const load::WrittenTime& time, const schema::NamedDeclaration* plan,
-                             const std::string& column) {
-  if (time.evident_order() != DateOrder::kDetect) return time.evident_order();
-  const schema::LoadClause* clause = schema::find_clause(plan, "spelling", column);
-  if (clause == nullptr) clause = schema::find_clause(plan, "date_order");
-  if (clause == nullptr)
-    return time.local_separator == '.' ? DateOrder::kDayFirst : DateOrder::kDetect;
-  return clause->arguments.back() == "mdy" ? DateOrder::kMonthFirst : DateOrder::kDayFirst;
-}
-
-/// Milliseconds since 1970. A schemaless graph gets one time as a date from a file, as text from a
-/// frame, and without a zone from Parquet.
-std::optional<std::int64_t> instant_in(const Value* value, const schema::NamedDeclaration* plan,
-                                       const std::string& column, DateOrder assumed) {
-  if (value == nullptr || value->is<std::int64_t>() || value->is<double>()) return std::nullopt;
-  const std::string text = key_text_of(value);
-  auto time = base::is_digits(text) ? std::nullopt : load::split_time(text);
-  if (!time || time->is_finer || time->has_short_year) return std::nullopt;
-  if (time->local_separator != 0) {
-    DateOrder order = planned_date_order(*time, plan, column);
-    if (order == DateOrder::kDetect) order = assumed;
-    if (order == DateOrder::kDetect) return std::nullopt;
-    if (order == DateOrder::kMonthFirst) std::swap(time->day, time->month);
-  }
-  const auto date = std::chrono::year(time->year) / time->month / time->day;
-  if (!date.ok()) return std::nullopt;
-  const std::int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
-  const std::int64_t minutes = (days * 24 + time->hour) * 60 + time->minute - time->offset_minutes;
-  return (minutes * 60 + time->second) * 1000 + time->millisecond;
-}
 
 class RowMatcher {
  public:
@@ -194,12 +161,17 @@ class RowMatcher {
     if (table->has_own_ids && row.id) return Unit{};
     if (step == &RowMatcher::identify) {
       table->has_matched_ids = true;
-      const std::size_t ends = row.is_edge ? std::size(schema::kPlanEndpoints) : 0;
-      if (type->match.size() >= type->columns.size() && type->match.size() > ends)
-        load_.places[file].has_no_key = true;
+      if (is_matched_by_values(*type, row.is_edge)) load_.places[file].has_no_key = true;
     }
     if (type->file.empty()) type->file = table->name;
     return (this->*step)(row, *type);
+  }
+
+  /// A table may have gained columns since, and no inferred key has more than four.
+  static bool is_matched_by_values(const Type& type, bool is_edge) {
+    const std::size_t ends = is_edge ? std::size(schema::kPlanEndpoints) : 0;
+    if (type.match.size() >= type.columns.size()) return type.match.size() > ends;
+    return type.match.size() > ends + 4 && schema::find_clause(type.plan, "confirmed") == nullptr;
   }
 
   Status for_each_row(Step step) {

@@ -61,7 +61,8 @@ Refresh::Refresh(const write::Writer& writer, env::Mutex& revisions, const LoadO
       stages_(stages),
       settings_(options.refresh != nullptr ? *options.refresh : RefreshOptions()),
       store_(history::with_budget(writer.store(), options.caller.get())),
-      own_(source_options(options)) {}
+      own_(source_options(options)),
+      began_ms_(store_.env.clock.now_ms()) {}
 
 WriteOptions Refresh::options_on(std::string_view target) const {
   WriteOptions options = static_cast<const WriteOptions&>(options_);
@@ -143,16 +144,25 @@ Status Refresh::load(const history::CommitView& target, std::vector<LoadSource> 
     options.base_schema.clear();
   }
   write::RefreshLoad rows(store_, target.image, state_, settings);
-  BRAID_TRY(write::commit_load(writer_, std::move(sources), options, stages_, std::move(requested),
-                               open_load_schema, &rows));
-  if (!is_rehearsed_) take_results(rows);
-  return Unit{};
+  // The bad rows of an earlier copy were reported when it was loaded.
+  if (settings.is_previous && options.skip_bad_rows) options.bad_row = nullptr;
+  const Result<Receipt> loaded = write::commit_load(writer_, std::move(sources), options, stages_,
+                                                    std::move(requested), open_load_schema, &rows);
+  if (loaded && !is_rehearsed_) take_results(rows);
+  if (loaded) return Unit{};
+  if (loaded.error().detail("accept") == nullptr) return loaded.error();
+  for (const write::Doubt& doubt : rows.doubts()) {
+    std::string& text = refused_doubts_[doubt.source];
+    text += (text.empty() ? "" : "; ") + doubt.text;
+  }
+  return loaded.error();
 }
 
 void Refresh::take_results(const write::RefreshLoad& rows) {
   request_ = rows.request();
   leaving_ = rows.leaving();
-  doubts_ = rows.doubts();
+  doubts_ = rows.proposal_warnings();
+  counts_ = rows.counts();
   names_ = rows.source_names();
   for (const auto& [table, ids] : rows.borrowed())
     borrowed_[table].insert(borrowed_[table].end(), ids.begin(), ids.end());
@@ -222,6 +232,7 @@ Status Refresh::prepare(std::string_view target_name, std::vector<LoadSource> so
       has_same_inputs(state_.suppliers, base_state_.suppliers) &&
       claim_marks(base_state_.claims, state_.claims, {}).empty())
     return Unit{};
+  for (auto& [id, outcome] : read_outcomes()) state_.suppliers.outcomes[id] = std::move(outcome);
   BRAID_TRY(close_version(leaving_));
   BRAID_ASSIGN(const history::CommitView closed, head_of(manifest::kSourceBranch));
   after_ = closed.branch.head;
@@ -239,7 +250,16 @@ Status Refresh::prepare(const std::string& name,
   if (changed == stored) return Unit{};
   BRAID_TRY(restore_base(target));
   BRAID_TRY(close_base());
-  BRAID_TRY(change(state_.suppliers));
+  changed = state_.suppliers;
+  BRAID_TRY(change(changed));
+  for (const auto& [id, supplier] : changed.by_id) {
+    if (!supplier.source.is_dropped || state_.suppliers.is_gone(id)) continue;
+    dropped_.push_back(id);
+    BRAID_ASSIGN(const history::CommitView source, head_of(manifest::kSourceBranch));
+    BRAID_ASSIGN(const auto edits, write::rows_of_dropped(store_, source.image, id, state_));
+    BRAID_TRY(edit_source(edits));
+  }
+  state_.suppliers = std::move(changed);
   names_ = {name};
   BRAID_TRY(close_version({}));
   BRAID_ASSIGN(const history::CommitView closed, head_of(manifest::kSourceBranch));
@@ -279,10 +299,10 @@ Result<MergePlan> Refresh::plan(const history::CommitView& target,
   if (!after_ && unstored_ == nullptr) return MergePlan{{}, PlannedCommit{}};
   BRAID_TRY(check_unchanged(target));
   const Decisions decisions{settings_.strategy, own ? &own->resolutions : nullptr};
-  BRAID_ASSIGN(MergePlan made,
-               after_ ? plan_refresh(store_, target, {before_, after_}, decisions, context)
-                      : plan_refresh(store_, target, unstored_->base(), unstored_->view(),
-                                     decisions, context));
+  const RefreshedVersions applied{dropped_.empty() ? before_ : after_, after_};
+  BRAID_ASSIGN(MergePlan made, after_ ? plan_refresh(store_, target, applied, decisions, context)
+                                      : plan_refresh(store_, target, unstored_->base(),
+                                                     unstored_->view(), decisions, context));
   made.result.warnings.insert(made.result.warnings.end(), doubts_.begin(), doubts_.end());
   if (!made.commit || !after_) return made;
   const SourceVersion version{*after_,          before_, versions_.to_supersede,

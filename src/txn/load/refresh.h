@@ -11,6 +11,7 @@
 
 #include "braid/refresh.h"
 #include "txn/load/adopted_loads.h"
+#include "txn/load/bare_nodes.h"
 #include "txn/load/refresh_plan.h"
 #include "txn/load/unstored_version.h"
 
@@ -44,6 +45,10 @@ class Refresh {
   /// Stores the versions of the tables that were loaded before `horizon`, as the first refresh
   /// would, so that the commits of their loads can expire. It makes no commit on the branch.
   Status keep_loads(std::string_view branch, Position horizon);
+  /// These two record the outcome for each source, except in a dry run. Only the names and options
+  /// of the `inputs` are read.
+  Status record_success(bool is_proposal) const;
+  Status record_refusal(const Error& error, const std::vector<LoadSource>& inputs) const;
   /// Releases what no later refresh needs. Call it last, whatever has happened.
   Status release();
 
@@ -56,6 +61,8 @@ class Refresh {
   WriteOptions options_on(std::string_view target) const;
   Result<history::CommitView> head_of(std::string_view branch) const;
   Status commit_on_source(const Planner& plan);
+  Status write_on_source(const commit::BuildFunction& build);
+  Status edit_source(const write::SourceEdits& edits);
   /// Gives the source branch the rows and the schema of the commit.
   Status move_source_to(const history::Revision& commit);
   /// These two return false, and change nothing, if the rows of the source branch do not fit.
@@ -85,6 +92,9 @@ class Refresh {
                          const PlanContext& context) const;
   bool is_own(const std::optional<MergeSession>& pending) const;
   Status check_unchanged(const history::CommitView& target) const;
+  write::SourceOutcome outcome_now() const;
+  write::SourceOutcomes read_outcomes() const;
+  Status record(const write::SourceOutcomes& outcomes) const;
 
   const write::Writer& writer_;
   env::Mutex& revisions_;
@@ -94,6 +104,7 @@ class Refresh {
   history::Store store_;
   /// For the writes to the source branch.
   WriteOptions own_;
+  std::int64_t began_ms_;
   SourceVersions versions_;
   BasePlan base_plan_;
   LoadsSeen loads_;
@@ -106,6 +117,11 @@ class Refresh {
   write::RowIds leaving_;
   write::RowIds borrowed_;
   std::vector<Warning> doubts_;
+  /// These two are by source.
+  std::map<std::uint64_t, write::RowCounts> counts_;
+  std::map<std::uint64_t, std::string> refused_doubts_;
+  /// The sources that it drops. Their rows leave the version, and stay in the target.
+  std::vector<std::uint64_t> dropped_;
   std::vector<std::string> names_;
   base::Digest request_{};
   history::Revision before_;

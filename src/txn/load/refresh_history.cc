@@ -155,7 +155,8 @@ std::optional<PastLoad> past_load_of(const history::ReadCommit& read,
                 links.first_parent(),
                 links.meta.tables,
                 write::LoadTrace::decode(batch.context.trace_id.value_or("")),
-                batch.context.principal};
+                batch.context.principal,
+                links.meta.authored_ms};
   for (const table::Mark& mark : read.commit.marks) {
     if (mark.kind == table::MarkKind::kRefreshed) return std::nullopt;
     if (mark.kind == table::MarkKind::kSupplied && mark.table == TableId{})

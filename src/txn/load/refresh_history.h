@@ -84,6 +84,7 @@ struct PastLoad {
   /// Absent if it has not recorded them.
   std::optional<write::LoadTrace> trace;
   std::string principal;
+  std::int64_t time_ms = 0;
   /// Otherwise a merge has brought it.
   bool is_own = false;
   /// Only loads have written rows before it.

@@ -10,14 +10,33 @@
 #include "base/env/cap.h"
 #include "base/util/warnings.h"
 #include "storage/index/secondary.h"
-#include "storage/schema/schemaless.h"
+#include "storage/table/label_scan.h"
 #include "storage/table/marks.h"
 #include "storage/table/row_hash.h"
+#include "txn/load/bare_nodes.h"
 #include "txn/load/erased_keys.h"
+#include "txn/load/load_endpoints.h"
 #include "txn/load/loaded_inputs.h"
+#include "txn/load/lost_edges.h"
 #include "txn/load/planned_targets.h"
+#include "txn/load/supplied_values.h"
 
 namespace braid::write {
+namespace {
+
+std::string doubts_message(const std::vector<Doubt>& doubts) {
+  constexpr std::size_t kListed = 10;
+  std::vector<std::string> texts;
+  for (const Doubt& each : doubts) {
+    if (texts.size() < kListed)
+      texts.push_back(fmt::format("{}: {}{}", each.input, each.text, each.advice));
+  }
+  if (doubts.size() > kListed)
+    texts.push_back(fmt::format("{} further doubts are not listed", doubts.size() - kListed));
+  return fmt::to_string(fmt::join(texts, "; "));
+}
+
+}  // namespace
 
 RefreshLoad::RefreshLoad(const history::Store& store, const table::Image& target,
                          SupplyState& state, Settings settings)
@@ -61,6 +80,14 @@ Result<std::optional<std::string>> RefreshLoad::find_in_target(const PlannedRows
 
 Status RefreshLoad::leave_out_erased(PlannedRows& load, const table::Image& image) const {
   return leave_out_erased_rows(load, image, target_, salt_);
+}
+
+Status RefreshLoad::resolve_endpoints(PlannedRows& load, const table::Image& image) const {
+  if (!load.rows.has_unknown_endpoints()) return Unit{};
+  const Status resolved =
+      resolve_endpoint_types(load.rows, image, {load.mode}, load.limits,
+                             std::bind_front(&RefreshLoad::is_in_target, this), &load.bad_rows);
+  return resolved ? resolved : load.rows.locate(resolved.error());
 }
 
 SupplierIds RefreshLoad::suppliers_of(const schema::RecordType& type,
@@ -123,25 +150,93 @@ Result<std::optional<std::vector<std::string>>> RefreshLoad::labels_to_scan(
   return std::optional(std::move(names));
 }
 
-Status RefreshLoad::judge(PlannedRows& load, std::vector<std::string> doubts,
-                          std::uint64_t stored) {
-  constexpr std::size_t kListed = 10;
+Status RefreshLoad::learn_columns(const PlannedRows& load, const table::Image& image,
+                                  const schema::RecordType& type,
+                                  const std::optional<std::vector<std::string>>& labels,
+                                  const std::function<bool(const RowKind&)>& is_wanted) {
+  std::multimap<std::uint64_t, std::pair<RowKind, std::set<std::uint64_t>*>> learning;
+  bool has_any_label = false;
+  for (auto& [id, supplier] : state_.suppliers.by_id) {
+    if (absorbed_.contains(id) || std::ranges::count(source_of_file_, id) > 0) continue;
+    for (auto& [kind, columns] : supplier.columns) {
+      if (kind.table != type.id || (kind.label != 0 && !is_wanted(kind)) ||
+          columns.erase(Supplier::kAllColumns) == 0)
+        continue;
+      learning.emplace(id, std::pair(kind, &columns));
+      has_any_label = has_any_label || kind.label == 0;
+    }
+  }
+  table::LabelScan scan{.table = type.id, .may_go_on = [&load] { return load.limits.go_on(); }};
+  if (labels && !has_any_label) scan.labels = *labels;
+  if (learning.empty() || (labels && !has_any_label && labels->empty())) return Unit{};
+  std::size_t count = 0;
+  return table::scan_whole_rows(image, scan, [&](const table::StoredRow& stored) {
+    const std::vector<RowKind> kinds = kinds_of(salt_, type, stored.row);
+    for (const std::uint64_t id : suppliers_of(type, stored.row)) {
+      for (auto [at, end] = learning.equal_range(id); at != end; ++at) {
+        const auto& [kind, columns] = at->second;
+        if (kind.label == 0 || std::ranges::count(kinds, kind) > 0)
+          add_columns(salt_, type, stored.row, *columns);
+      }
+    }
+    return load.limits.poll(++count);
+  });
+}
+
+Status RefreshLoad::judge_losses(PlannedRows& load, const table::Image& image,
+                                 const table::DerivedEdges& derived) {
+  if (settings_.is_previous) return Unit{};
+  std::vector<Doubt> doubts;
+  const auto add = [&](std::uint64_t id, std::string text) {
+    const Source& source = state_.suppliers.by_id.at(id).source;
+    if (!text.empty() && !source.allows_loss)
+      doubts.push_back({std::move(text), {}, id, source.name});
+  };
+  std::map<std::uint64_t, std::uint64_t> skipped;
+  for (std::size_t file = 0; file < source_of_file_.size(); ++file)
+    skipped[source_of_file_[file]] += load.bad_rows.skipped_in(file);
+  for (auto& [id, counts] : counts_) {
+    if (skipped[id] <= counts.bad) continue;
+    const bool is_judged = !loss_doubt(counts, "rows").empty();
+    const std::uint64_t unapplied = std::min(counts.added, skipped[id] - counts.bad);
+    std::uint64_t& rows = state_.suppliers.by_id.at(id).rows;
+    rows -= std::min(rows, unapplied);
+    counts.added -= unapplied;
+    counts.bad = skipped[id];
+    if (!is_judged) add(id, loss_doubt(counts, "rows"));
+  }
+  BRAID_ASSIGN(const std::vector<LostEdges> lost, lost_edges(load, image, derived, leaving_));
+  for (const LostEdges& edges : lost) {
+    const auto source_of = [&](const std::string& label) {
+      return std::ranges::find_if(source_of_file_, [&](std::uint64_t id) {
+        return state_.suppliers.by_id.at(id).source.types.contains(label);
+      });
+    };
+    auto id = source_of(edges.owner);
+    if (id == source_of_file_.end()) id = source_of(edges.target);
+    add(id == source_of_file_.end() ? source_of_file_.front() : *id,
+        loss_doubt(edges.counts, edges.type + " edges"));
+  }
+  return judge(load, doubts);
+}
+
+std::vector<Warning> RefreshLoad::proposal_warnings() const {
+  if (settings_.use != Use::kProposal || doubts_.empty()) return {};
+  return {base::note("doubtful_version", doubts_message(doubts_))};
+}
+
+Status RefreshLoad::judge(PlannedRows& load, const std::vector<Doubt>& doubts) {
   constexpr std::size_t kIdDigits = 12;
   const std::string id =
-      base::hex_of(base::sha256({base::as_view(request_), std::to_string(stored)}))
+      base::hex_of(base::sha256({base::as_view(request_), std::to_string(stored_hash_)}))
           .substr(0, kIdDigits);
   if (doubts.empty() || settings_.accept == id) return Unit{};
-  if (doubts.size() > kListed) {
-    doubts[kListed] = fmt::format("{} further doubts are not listed", doubts.size() - kListed);
-    doubts.resize(kListed + 1);
-  }
-  const std::string all = fmt::to_string(fmt::join(doubts, "; "));
+  doubts_.insert(doubts_.end(), doubts.begin(), doubts.end());
+  if (settings_.use == Use::kProposal) return Unit{};
+  const std::string all = doubts_message(doubts);
   const std::string remedy = fmt::format("if that is right, add <accept '{}'>"_refs, id);
-  if (settings_.use == Use::kPreview) return load.warn({"doubtful_version", all + "; " + remedy});
-  if (settings_.use == Use::kProposal) {
-    doubts_.push_back(base::note("doubtful_version", all));
-    return Unit{};
-  }
+  if (settings_.use == Use::kPreview)
+    return load.bad_rows.warn({"doubtful_version", all + "; " + remedy});
   return Error(ErrorCode::precondition_failed, all + "; nothing was changed")
       .with("reason", "doubtful_version")
       .with("accept", id)
@@ -166,20 +261,12 @@ Status RefreshLoad::borrow(const schema::NodeType& type, const std::string& id,
   if (own == nullptr) return Unit{};
   BRAID_ASSIGN(auto stored, target_.row(type.id, id));
   if (!stored) return Unit{};
-  table::RowImage row = table::convert_row(std::move(stored->row), *own, type);
   load::LoadRow node;
   node.node_type = &type;
   node.id = id;
-  if (type.is_schemaless) {
-    node.assigned.emplace_back(schema::kLabelsProperty, Value::List());
-    node.assigned.emplace_back(schema::kPropertiesProperty, Value::Object());
-  }
-  // A default would otherwise disagree with the target's value.
-  for (std::size_t i = 0; i < row.values.size() && !type.is_schemaless; ++i) {
-    const schema::Property& property = type.properties[i];
-    if (!property.type.nullable || !property.default_value.is_null())
-      node.assigned.emplace_back(i, std::move(row.values[i]));
-  }
+  for (auto& [index, value] :
+       bare_values(type, table::convert_row(std::move(stored->row), *own, type)))
+    node.assigned.emplace_back(index, std::move(value));
   nodes.add(node, std::nullopt);
   state_.claims[type.id][hash_of(id)] = {};
   borrowed_[type.id].push_back(id);
@@ -191,6 +278,7 @@ Status RefreshLoad::borrow_endpoints(PlannedRows& load, const table::Image& imag
   if (rows.size(true) == 0) return Unit{};
   table::SpillMap seen(load.limits.seed, load.limits.map_bytes);
   BRAID_TRY(rows.for_each(false, [&](table::RowWrite& node, table::UnknownEndpoints) {
+    if (load.bad_rows.is_rejected(node.ordinal)) return Status(Unit{});
     return seen.set({node.type->id, final_id_of(node)});
   }));
   load::BlockBuilder nodes;
@@ -204,7 +292,7 @@ Status RefreshLoad::borrow_endpoints(PlannedRows& load, const table::Image& imag
   BRAID_TRY(
       rows.for_each(true, [&](table::RowWrite& row, table::UnknownEndpoints unknown) -> Status {
         BRAID_TRY(load.limits.poll(row.ordinal));
-        if (unknown.any()) return Unit{};
+        if (unknown.any() || load.bad_rows.is_rejected(row.ordinal)) return Unit{};
         const schema::EdgeType& edge = *image.schema().edge_type(row.type->id);
         BRAID_TRY(add(image.schema().from_type(edge), row.src));
         return add(image.schema().to_type(edge), row.dst);

@@ -18,6 +18,7 @@
 #include "txn/history/store.h"
 #include "txn/load/planned_rows.h"
 #include "txn/load/suppliers.h"
+#include "txn/load/version_doubts.h"
 
 namespace braid::write {
 
@@ -74,10 +75,15 @@ class RefreshLoad {
   bool is_from_loads() const { return state_.is_from_loads; }
   /// Call it once the rows are identified.
   Status leave_out_erased(PlannedRows& load, const table::Image& image) const;
+  /// Gives each edge its table. An endpoint may be a node that only the target has.
+  Status resolve_endpoints(PlannedRows& load, const table::Image& image) const;
   /// Compares the identified rows with the stored ones, and gives them the values that other
-  /// inputs have supplied. Only the first call has an effect. It refuses a doubtful version with
-  /// `precondition_failed` {reason, accept}.
+  /// inputs have supplied. It refuses a doubtful version with `precondition_failed` {reason,
+  /// accept}.
   Status survey(PlannedRows& load, const table::Image& image);
+  /// Does the same for the rows that were skipped since, and for the edges of foreign keys.
+  Status judge_losses(PlannedRows& load, const table::Image& image,
+                      const table::DerivedEdges& derived);
   /// Adds a node without values for each endpoint that only the target has.
   Status borrow_endpoints(PlannedRows& load, const table::Image& image);
   bool rehearses() const { return settings_.rehearse != nullptr; }
@@ -93,8 +99,12 @@ class RefreshLoad {
   const RowIds& leaving() const { return leaving_; }
   const RowIds& borrowed() const { return borrowed_; }
   std::vector<std::string> source_names() const;
-  /// The doubts about a proposal.
-  const std::vector<Warning>& doubts() const { return doubts_; }
+  /// The doubts that no id has accepted.
+  const std::vector<Doubt>& doubts() const { return doubts_; }
+  /// Those of a proposal, for its request.
+  std::vector<Warning> proposal_warnings() const;
+  /// By source.
+  const std::map<std::uint64_t, RowCounts>& counts() const { return counts_; }
 
  private:
   static constexpr std::uint64_t kRowEntryBytes = 96;
@@ -115,11 +125,16 @@ class RefreshLoad {
   Result<std::optional<std::vector<std::string>>> labels_to_scan(
       const table::Image& image, const schema::RecordType& type, std::uint64_t lookups,
       const std::function<bool(const RowKind&)>& is_wanted) const;
+  /// Replaces Supplier::kAllColumns of the other inputs, before their rows get further columns.
+  /// `labels` and `is_wanted` are those of labels_to_scan().
+  Status learn_columns(const PlannedRows& load, const table::Image& image,
+                       const schema::RecordType& type,
+                       const std::optional<std::vector<std::string>>& labels,
+                       const std::function<bool(const RowKind&)>& is_wanted);
   /// Gives the cells that a source has not changed the values that others have set since. It fails
   /// with `key_conflict` if two sources have changed a cell in different ways.
   Status keep_changes_of_others(PlannedRows& load, const table::Image& image);
-  /// `stored` is a hash of the rows that the inputs had.
-  Status judge(PlannedRows& load, std::vector<std::string> doubts, std::uint64_t stored);
+  Status judge(PlannedRows& load, const std::vector<Doubt>& doubts);
   /// Adds rows that come from no input.
   Status add_own_rows(PlannedRows& load, load::BlockBuilder rows);
   Status borrow(const schema::NodeType& type, const std::string& id, load::BlockBuilder& nodes);
@@ -138,10 +153,12 @@ class RefreshLoad {
   std::optional<schema::Bindings> target_kinds_;
   std::optional<table::NodeFinder> target_keys_;
   std::optional<std::size_t> own_file_;
-  bool is_surveyed_ = false;
+  /// A hash of the rows that the inputs had.
+  std::uint64_t stored_hash_ = 0;
+  std::map<std::uint64_t, RowCounts> counts_;
   RowIds leaving_;
   RowIds borrowed_;
-  std::vector<Warning> doubts_;
+  std::vector<Doubt> doubts_;
   base::Digest request_{};
   index::IndexStore& indexes_;
 };

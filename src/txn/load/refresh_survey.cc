@@ -12,6 +12,7 @@
 
 #include "storage/schema/schemaless.h"
 #include "storage/table/label_scan.h"
+#include "txn/load/edges_at.h"
 #include "txn/load/input_doubts.h"
 #include "txn/load/loaded_inputs.h"
 #include "txn/load/refresh_load.h"
@@ -35,13 +36,14 @@ class RefreshLoad::Survey {
     name_inputs();
     for (const bool of_edges : {false, true})
       BRAID_TRY(for_each_row(of_edges, &Survey::note_loaded));
+    if (has_repeated_keys_) BRAID_TRY(reject_repeated_keys(load_, test(&Entry::is_set_aside)));
     BRAID_TRY(choose_released_kinds());
     for (const TableId table : tables_) {
       const schema::RecordType& type = *table::type_of(image_.schema(), table);
       const auto is_wanted = [this](const RowKind& kind) { return is_released({kind}); };
       BRAID_ASSIGN(auto labels, refresh_.labels_to_scan(image_, type, entries_.size(), is_wanted));
+      BRAID_TRY(refresh_.learn_columns(load_, image_, type, labels, is_wanted));
       if (labels) labels_.emplace(table, *std::move(labels));
-      BRAID_TRY(learn_columns(type));
       BRAID_TRY(scan(type, &Survey::settle_stored));
     }
     const auto is_open = [](const Entry& entry) { return !entry.is_stored && !entry.is_leaving; };
@@ -49,14 +51,18 @@ class RefreshLoad::Survey {
       if (!labels_.empty() && std::ranges::any_of(entries_, is_open))
         BRAID_TRY(for_each_row(of_edges, &Survey::settle_unscanned));
     }
+    if (!refresh_.settings_.is_previous) BRAID_TRY(settle_keyless());
     for (const Entry& entry : entries_) {
-      if (!entry.is_stored && entry.kinds != nullptr)
+      if (entry.is_stored || entry.kinds == nullptr) continue;
+      if (entry.is_set_aside) doubts_.add_unapplied(ids_by_file_[entry.file]->front());
+      if (!entry.is_set_aside)
         BRAID_TRY(claim(entry.kinds->front().table, entry.row, *entry.kinds, *entry.inputs));
     }
     BRAID_TRY(settle_created_nodes());
     // A doubt explains a missing node better than its edges do.
     const Status has_endpoints =
-        has_leaving_nodes_ ? for_each_row(true, &Survey::check_endpoints) : Unit{};
+        has_leaving_nodes_ ? reject_orphan_edges(load_, image_.schema(), test(&Entry::is_leaving))
+                           : Unit{};
     BRAID_TRY(rewrite_rows());
     if (!refresh_.settings_.is_previous) BRAID_TRY(check_doubts());
     BRAID_TRY(has_endpoints);
@@ -76,15 +82,16 @@ class RefreshLoad::Survey {
     const auto each = [&](table::RowWrite& row, table::UnknownEndpoints) -> Status {
       BRAID_TRY(load_.limits.poll(row.ordinal));
       const std::size_t file = load_.rows.file_of(row.ordinal);
-      return file < ids_by_file_.size() ? (this->*step)(row, file) : Unit{};
+      if (file >= ids_by_file_.size() || load_.bad_rows.is_rejected(row.ordinal)) return Unit{};
+      return (this->*step)(row, file);
     };
     return load_.rows.for_each(of_edges, each);
   }
 
-  Status scan(const schema::RecordType& type, StoredStep step, bool has_all_labels = false) {
+  Status scan(const schema::RecordType& type, StoredStep step) {
     table::LabelScan wanted{.table = type.id, .may_go_on = [this] { return load_.limits.go_on(); }};
     last_ = {};
-    if (labels_.contains(type.id) && !has_all_labels) {
+    if (labels_.contains(type.id)) {
       wanted.labels = labels_.at(type.id);
       if (wanted.labels.empty()) return Unit{};
     }
@@ -152,6 +159,14 @@ class RefreshLoad::Survey {
     return number == 0 ? nullptr : &entries_[number - 1];
   }
 
+  /// Tells whether a row has an entry whose flag has this value.
+  RowTest test(bool Entry::* flag, bool value = true) {
+    return [this, flag, value](TableId table, std::string_view id) -> Result<bool> {
+      BRAID_ASSIGN(const Entry* const entry, find(table, id));
+      return entry != nullptr && entry->*flag == value;
+    };
+  }
+
   Result<Entry*> enter(TableId table, std::string_view id, const SupplierIds* inputs) {
     BRAID_ASSIGN(Entry* const known, find(table, id));
     if (known == nullptr) {
@@ -167,7 +182,11 @@ class RefreshLoad::Survey {
   Status note_loaded(table::RowWrite& row, std::size_t file) {
     const std::uint64_t id = ids_by_file_[file]->front();
     Named& input = named_.at(id);
-    if (row.ordinal < load_.stated_rows) ++input.now.rows;
+    const std::string row_id = final_id_of(row);
+    if (row_id.empty()) {  // it is rejected later
+      if (load_.bad_rows.skips()) doubts_.add_unidentified(id);
+      return Unit{};
+    }
     const Value* labels = nullptr;
     for (const auto& [index, value] : row.assigned) {
       if (row.type->is_schemaless && index == schema::kLabelsProperty) labels = &value;
@@ -182,13 +201,21 @@ class RefreshLoad::Survey {
       note_kind(input, kind, id).insert(columns->second.begin(), columns->second.end());
       doubts_.add_columns(file, row);
     }
-    if (row.ordinal < load_.stated_rows)
+    BRAID_ASSIGN(Entry* const entry, enter(row.type->id, row_id, ids_by_file_[file]));
+    const std::uint64_t content = content_of(row);
+    if (entry->kinds == last_.kinds && ids_by_file_[entry->file] == ids_by_file_[file]) {
+      is_unchanged_[row.ordinal] = true;
+      if (content != entry->content) entry->is_set_aside = has_repeated_keys_ = true;
+      return Unit{};
+    }
+    if (row.ordinal < load_.stated_rows) {
+      ++input.now.rows;
       doubts_.versions_of(id).add_loaded(last_.kinds->front(), !load_.places[file].has_no_key);
-    BRAID_ASSIGN(Entry* const entry, enter(row.type->id, final_id_of(row), ids_by_file_[file]));
+    }
     entry->is_repeated = std::exchange(entry->kinds, last_.kinds) != nullptr;
     if (entry->is_repeated && ids_by_file_[entry->file] != ids_by_file_[file])
       combined_.add(entry->ordinal, row.ordinal);
-    entry->content = content_of(row);
+    entry->content = content;
     entry->ordinal = row.ordinal;
     entry->file = static_cast<std::uint32_t>(file);
     const PlannedTable* const table = row.is_edge ? load_.table_in(file) : nullptr;
@@ -246,32 +273,6 @@ class RefreshLoad::Survey {
     return claims[table].insert_or_assign(row, ids).second ? memory_.grow(kRowEntryBytes) : Unit{};
   }
 
-  /// Replaces Supplier::kAllColumns of the other inputs, before their rows get further columns.
-  Status learn_columns(const schema::RecordType& type) {
-    learning_.clear();
-    for (auto& [id, supplier] : suppliers_.by_id) {
-      for (auto& [kind, columns] : supplier.columns) {
-        if (kind.table == type.id && !named_.contains(id) &&
-            (kind.label == 0 || is_released({kind})) && columns.erase(Supplier::kAllColumns) > 0)
-          learning_.emplace(id, std::pair(kind, &columns));
-      }
-    }
-    const auto has_any_label = [](const auto& each) { return each.second.first.label == 0; };
-    if (learning_.empty()) return Unit{};
-    return scan(type, &Survey::learn_from, std::ranges::any_of(learning_, has_any_label));
-  }
-
-  Status learn_from(const schema::RecordType& type, const table::RowImage& row) {
-    for (const std::uint64_t id : refresh_.suppliers_of(type, row)) {
-      for (auto [at, end] = learning_.equal_range(id); at != end; ++at) {
-        const auto& [kind, columns] = at->second;
-        if (kind.label == 0 || std::ranges::count(*last_.kinds, kind) > 0)
-          add_columns(refresh_.salt_, type, row, *columns);
-      }
-    }
-    return Unit{};
-  }
-
   bool is_released(const std::vector<RowKind>& kinds) const {
     return std::ranges::any_of(named_,
                                [&](const auto& each) { return releases(each.second, kinds); });
@@ -304,15 +305,16 @@ class RefreshLoad::Survey {
     const SupplierIds& before = claimed != nullptr ? *claimed : last_.default_ids;
     const std::uint64_t content = content_of(type, row);
     const bool is_same = entry != nullptr && note_stored(*entry, type, row, content);
-    stored_hash_ += (hash | 1U) * content + hash;
-    const bool is_plain = is_same && before == *entry->inputs;
+    if (!is_repeating_) stored_hash_ += (hash | 1U) * content + hash;
+    const bool is_plain = is_same && (entry->is_set_aside || before == *entry->inputs);
     const bool has_unsure_default =
         !is_plain && claimed == nullptr && suppliers_.is_default_unsure(kinds);
-    compare(type, row, entry, has_unsure_default ? nullptr : &before, is_same);
+    if (!is_repeating_) compare(type, row, entry, has_unsure_default ? nullptr : &before, is_same);
     if (is_plain) return Unit{};
     SupplierIds after = before;
     std::erase_if(after, [&](std::uint64_t id) {
-      return named_.contains(id) && releases(named_.at(id), kinds);
+      return named_.contains(id) && releases(named_.at(id), kinds) &&
+             (entry != nullptr || !doubts_.keeps_rows(id));
     });
     const bool is_unsure = has_unsure_default && after != before;
     if (entry != nullptr) {
@@ -368,6 +370,7 @@ class RefreshLoad::Survey {
         const SuppliedValues values(refresh_.salt_, image_.schema(), type, row,
                                     row_suppliers(before, SupplierIds{id}));
         doubts_.add_dropped(*keyless, values, before, type, row);
+        if (!is_loaded) doubts_.add_lost(id, type, row);
       }
     }
   }
@@ -378,6 +381,7 @@ class RefreshLoad::Survey {
     entry.is_stored = true;
     if (entry.kinds == nullptr) return true;
     for (const std::uint64_t id : *entry.inputs) ++named_.at(id).stored_rows;
+    if (entry.is_set_aside) return true;
     if (entry.is_repeated || entry.content != content) return false;
     // Edges that are stated take the place of those of a foreign key.
     is_unchanged_[entry.ordinal] =
@@ -424,54 +428,40 @@ class RefreshLoad::Survey {
     return memory_.grow(kRowEntryBytes + id.size());
   }
 
-  /// The suppliers of the edges at a node that stay.
-  Result<SupplierIds> suppliers_at(const schema::RecordType& type, const std::string& node) {
-    SupplierIds ids;
-    const schema::Schema& schema = image_.schema();
-    for (const schema::EdgeType& edges : schema.edge_types()) {
-      const auto add = [&](const table::AdjacentEdge& edge) -> Status {
-        BRAID_ASSIGN(const Entry* const entry, find(edges.id, edge.id));
-        if (entry != nullptr) return Unit{};
-        BRAID_ASSIGN(const table::StoredRow stored, image_.read(edges.id, edge.pointer));
-        ids = united(ids, refresh_.suppliers_of(edges, stored.row));
-        return Unit{};
-      };
-      if (schema.from_type(edges).id == type.id)
-        BRAID_TRY(image_.edges(edges.id, node, state::Direction::kOut, add));
-      if (schema.to_type(edges).id == type.id)
-        BRAID_TRY(image_.edges(edges.id, node, state::Direction::kIn, add));
+  /// An accepted doubt deletes the rows that bad rows would have kept.
+  Status settle_keyless() {
+    BRAID_ASSIGN(const auto deleted,
+                 doubts_.judge_lost(image_, refresh_.target_, test(&Entry::is_stored, false)));
+    is_repeating_ = true;
+    for (const LostRows* const lost : deleted) {
+      last_ = {};
+      for (const std::string& id : lost->ids) {
+        BRAID_ASSIGN(const auto stored, image_.row(lost->type->id, id));
+        if (stored) BRAID_TRY(visit_stored(*lost->type, stored->row, &Survey::settle_stored));
+      }
     }
-    return ids;
+    return Unit{};
   }
 
   /// A node that an edge list has created stays as long as the edges of another input need it.
   Status settle_created_nodes() {
     for (const auto& [type, id] : unnamed_nodes_) {
       BRAID_TRY(load_.limits.go_on());
-      BRAID_ASSIGN(SupplierIds ids, suppliers_at(*type, id));
+      SupplierIds ids;
+      const auto add = [&](const schema::EdgeType& edges,
+                           const table::AdjacentEdge& edge) -> Status {
+        BRAID_ASSIGN(const Entry* const entry, find(edges.id, edge.id));
+        if (entry != nullptr) return Unit{};
+        BRAID_ASSIGN(const table::StoredRow stored, image_.read(edges.id, edge.pointer));
+        ids = united(ids, refresh_.suppliers_of(edges, stored.row));
+        return Unit{};
+      };
+      BRAID_TRY(for_each_edge_at(image_, type->id, id, add));
       if (ids.empty()) {
         BRAID_TRY(leave(*type, id));
       } else {
         refresh_.state_.claims[type->id][refresh_.hash_of(id)] = std::move(ids);
       }
-    }
-    return Unit{};
-  }
-
-  Status check_endpoints(table::RowWrite& row, std::size_t /*file*/) {
-    const schema::Schema& schema = image_.schema();
-    const schema::EdgeType& edge = *schema.edge_type(row.type->id);
-    for (const bool is_source : {true, false}) {
-      const std::string& id = is_source ? row.src : row.dst;
-      BRAID_ASSIGN(const Entry* const node,
-                   find((is_source ? schema.from_type(edge) : schema.to_type(edge)).id, id));
-      if (node == nullptr || !node->is_leaving) continue;
-      return load_.rows.locate(
-          Error(ErrorCode::constraint_violation,
-                fmt::format("the edge refers to the node \"{}\", which has left its file", id))
-              .with("constraint", "endpoint")
-              .with("row", row.ordinal)
-              .with("remedy", "remove the edge, or put the node back"));
     }
     return Unit{};
   }
@@ -490,9 +480,11 @@ class RefreshLoad::Survey {
 
   Status rewrite_rows() {
     BRAID_TRY(combined_.combine(load_, memory_, is_unchanged_));
-    if (!load_.bad_rows.needs_ordinals() &&
-        std::find(is_unchanged_.begin(), is_unchanged_.end(), true) != is_unchanged_.end())
+    if (load_.bad_rows.needs_ordinals()) {
+      load_.bad_rows.leave_out(is_unchanged_);
+    } else if (std::find(is_unchanged_.begin(), is_unchanged_.end(), true) != is_unchanged_.end()) {
       BRAID_TRY(load_.rows.remove(is_unchanged_));
+    }
     if (has_kept_values_) {
       BRAID_TRY(load_.rows.rewrite(SIZE_MAX, [&](std::span<table::RowWrite> group) -> Status {
         for (table::RowWrite& row : group) BRAID_TRY(add_kept_values(row));
@@ -531,17 +523,23 @@ class RefreshLoad::Survey {
       for (const TableId table : tables_)
         BRAID_TRY(scan(*table::type_of(image_.schema(), table), &Survey::recount));
     }
-    std::vector<std::string> doubts;
+    std::vector<Doubt> doubts;
     for (const auto& [id, input] : named_) {
       doubts_.list(id, suppliers_.by_id.at(id), refresh_.target_.schema(), image_.schema(), doubts);
     }
-    return refresh_.judge(load_, std::move(doubts), stored_hash_);
+    refresh_.stored_hash_ = stored_hash_;
+    BRAID_TRY(refresh_.judge(load_, doubts));
+    return doubts_.report_kept();
   }
 
   void store_supplier(std::uint64_t id, Named& input) {
     Supplier& supplier = suppliers_.by_id.at(id);
+    const RowCounts counts = doubts_.counts_of(id);
+    if (doubts_.keeps_rows(id)) input.now.columns.merge(supplier.columns);
     supplier.columns = std::move(input.now.columns);
-    supplier.rows = input.now.rows;
+    supplier.rows =
+        counts.bad == 0 ? input.now.rows : counts.stored + counts.added - counts.removed;
+    if (!refresh_.absorbed_.contains(id)) refresh_.counts_[id] = counts;
     supplier.is_terminated = doubts_.is_terminated(id);
     supplier.source.is_incomplete = false;
     if (refresh_.absorbed_.contains(id)) supplier.source.drop();
@@ -572,8 +570,6 @@ class RefreshLoad::Survey {
   std::map<TableId, std::vector<std::string>> labels_;
   /// The hashes of the plan's edge types for foreign keys.
   std::set<std::uint64_t> references_;
-  /// By supplier.
-  std::multimap<std::uint64_t, std::pair<RowKind, std::set<std::uint64_t>*>> learning_;
   /// The nodes that their edge lists no longer name.
   std::vector<std::pair<const schema::RecordType*, std::string>> unnamed_nodes_;
   /// By file: the rows without a key that it now shares with another input.
@@ -584,10 +580,12 @@ class RefreshLoad::Survey {
   std::uint64_t stored_hash_ = 0;
   bool has_kept_values_ = false;
   bool has_leaving_nodes_ = false;
+  bool has_repeated_keys_ = false;
+  /// The stored rows have been compared already.
+  bool is_repeating_ = false;
 };
 
 Status RefreshLoad::survey(PlannedRows& load, const table::Image& image) {
-  if (std::exchange(is_surveyed_, true)) return Unit{};
   BRAID_TRY(load.limits.progress.begin("comparing"));
   BRAID_TRY(keep_changes_of_others(load, image));
   return Survey(*this, load, image).run();

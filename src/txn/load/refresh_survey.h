@@ -27,6 +27,8 @@ struct SurveyedRow {
   bool is_stored = false;
   bool is_repeated = false;
   bool is_leaving = false;
+  /// One source has different rows with its key, so its stored version stays.
+  bool is_set_aside = false;
 };
 
 /// An input that the refresh names.

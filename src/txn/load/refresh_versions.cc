@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cap.h"
 #include "base/util/references.h"
 #include "storage/manifest/hidden_branch.h"
 #include "txn/load/refresh.h"
@@ -63,6 +64,28 @@ Status Refresh::commit_on_source(const Planner& plan) {
     return plan(source, {writer_.options().inline_budget, &lock, stages_});
   };
   BRAID_TRY(commit_revision(gateway, base::sha256({"refresh\n"}), own_, planner, &lock));
+  return Unit{};
+}
+
+Status Refresh::write_on_source(const commit::BuildFunction& build) {
+  write::WriteRequest request;
+  request.method = write::Method::load;
+  request.digest = base::sha256({"refresh\n"});
+  request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
+    return write::WriteRequest::Plan{build, write::WhenTouched::kPreparedOutside};
+  };
+  BRAID_TRY(write::commit_request(writer_, request, own_));
+  return Unit{};
+}
+
+Status Refresh::edit_source(const write::SourceEdits& edits) {
+  constexpr env::Cap kEditsPerCommit{65'536, 2, env::Beyond::kSpills};
+  for (std::span<const table::RowWrite> rest = edits; !rest.empty();) {
+    const auto part = rest.first(std::min<std::size_t>(rest.size(), kEditsPerCommit()));
+    BRAID_TRY(
+        write_on_source([&](const table::Image& image) { return edit_rows(store_, image, part); }));
+    rest = rest.subspan(part.size());
+  }
   return Unit{};
 }
 
@@ -138,8 +161,22 @@ Result<bool> Refresh::restore_versions() {
 
 Result<bool> Refresh::replay_load(const manifest::Root& root, const PastLoad& load) {
   const Result<history::CommitView> parent = history::view_of(store_, root, load.parent);
-  Result<bool> fits = parent ? adopt_schema(parent->version().catalog) : parent.error();
-  if (fits && *fits) fits = replay_on_source({load.parent, load.commit, true}, true);
+  const auto replay = [&]() -> Result<bool> {
+    BRAID_TRY(parent);
+    BRAID_ASSIGN(const bool has_schema, adopt_schema(parent->version().catalog));
+    if (!has_schema) return false;
+    BRAID_ASSIGN(const bool is_replayed, replay_on_source({load.parent, load.commit, true}, true));
+    if (is_replayed) return true;
+    // Its edges may join nodes that no source has supplied.
+    BRAID_ASSIGN(const auto source, head_of(manifest::kSourceBranch));
+    BRAID_ASSIGN(const auto loaded, history::view_of(store_, root, load.commit));
+    BRAID_ASSIGN(const auto nodes, write::endpoints_of_load(store_, source.image, parent->image,
+                                                            loaded.image, state_));
+    if (nodes.empty()) return false;
+    BRAID_TRY(edit_source(nodes));
+    return replay_on_source({load.parent, load.commit, true}, true);
+  };
+  const Result<bool> fits = replay();
   return !fits && is_expired(fits.error()) ? false : fits;
 }
 
@@ -184,7 +221,9 @@ Status Refresh::restore_base(const history::CommitView& target) {
     if (fits) return Unit{};
   }
   // The sources keep their names, but no rows.
-  state_ = {.suppliers = {std::move(state_.suppliers.by_id)}, .has_lost_loads = true};
+  state_ = {
+      .suppliers = {std::move(state_.suppliers.by_id), {}, std::move(state_.suppliers.outcomes)},
+      .has_lost_loads = true};
   for (auto& entry : state_.suppliers.by_id) {
     entry.second.columns.clear();
     entry.second.source.is_incomplete = true;
@@ -216,19 +255,11 @@ Status Refresh::close_version(const write::RowIds& leaving) {
         .with("limit", table::MarkCollector::kBytesMax)
         .with("remedy", "load files that never change with <mode append>"_refs);
   }
-  write::WriteRequest request;
-  request.method = write::Method::load;
-  request.digest = base::sha256({"refresh\n"});
-  request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
-    const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
-      BRAID_ASSIGN(table::BuiltChanges built, remove_rows(store_, image, leaving));
-      built.marks = {{.kind = table::MarkKind::kSupplied, .detail = suppliers}};
-      return built;
-    };
-    return write::WriteRequest::Plan{build, write::WhenTouched::kPreparedOutside};
-  };
-  BRAID_TRY(write::commit_request(writer_, request, own_));
-  return Unit{};
+  return write_on_source([&](const table::Image& image) -> Result<table::BuiltChanges> {
+    BRAID_ASSIGN(table::BuiltChanges built, remove_rows(store_, image, leaving));
+    built.marks = {{.kind = table::MarkKind::kSupplied, .detail = suppliers}};
+    return built;
+  });
 }
 
 Status Refresh::keep_version(const history::Revision& version, const write::Claims& claims) {

@@ -65,6 +65,7 @@ Status SharedRows::combine(PlannedRows& load, history::Charge& memory,
   BRAID_TRY(memory.grow(later_.size() * kRowBytes));
   std::map<std::size_t, table::RowWrite> waiting;
   const auto visit = [&](table::RowWrite& row) -> Status {
+    if (load.bad_rows.is_rejected(row.ordinal)) return Unit{};
     if (const auto earlier = waiting.extract(row.ordinal)) {
       if (const auto name = take_missing_values(earlier.mapped(), row)) {
         const std::string& other = load.rows.files()[load.rows.file_of(earlier.mapped().ordinal)];

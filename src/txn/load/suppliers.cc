@@ -206,6 +206,18 @@ bool Suppliers::is_default_unsure(const std::vector<RowKind>& kinds) const {
                              [&](const RowKind& kind) { return default_of({kind}).size() > 1; });
 }
 
+void SourceOutcome::put(base::ByteWriter& out) const {
+  out.varint(static_cast<std::uint64_t>(time_ms));
+  for (const std::string* const text : {&principal, &changes, &refusal}) out.bytes(*text);
+}
+
+SourceOutcome SourceOutcome::read(base::ByteReader& in) {
+  SourceOutcome outcome{static_cast<std::int64_t>(in.varint())};
+  for (std::string* const text : {&outcome.principal, &outcome.changes, &outcome.refusal})
+    *text = in.bytes();
+  return outcome;
+}
+
 std::string Suppliers::encode() const {
   base::ByteWriter out;
   out.varint(by_id.size());
@@ -220,6 +232,11 @@ std::string Suppliers::encode() const {
   }
   for (const auto& entry : by_id) out.u8(entry.second.is_terminated ? 1 : 0);
   for (const auto& entry : by_id) put_source(out, entry.second.source);
+  for (const auto& [id, outcome] : outcomes) {
+    if (is_gone(id)) continue;
+    out.varint(id);
+    outcome.put(out);
+  }
   return std::move(out).take();
 }
 
@@ -240,6 +257,10 @@ Result<Suppliers> Suppliers::decode(std::string_view bytes) {
   if (in.remaining() > 0) {
     for (auto& entry : all.by_id) entry.second.source = read_source(in);
   }
+  while (in.remaining() > 0 && !in.failed()) {
+    const std::uint64_t id = in.varint();
+    all.outcomes[id] = SourceOutcome::read(in);
+  }
   BRAID_TRY(in.finish("the inputs of a refresh"));
   return all;
 }
@@ -256,6 +277,8 @@ void SupplyState::add_change(const SupplyState& from, const SupplyState& to, boo
   for (const auto& [id, supplier] : to.suppliers.by_id) {
     const auto was = earlier.find(id);
     Supplier& own = suppliers.by_id.try_emplace(id, supplier).first->second;
+    // A source that was dropped meanwhile has lost its rows.
+    if (own.source.is_dropped && was != earlier.end() && !was->second.source.is_dropped) continue;
     if (was == earlier.end() ? prevails
                              : was->second != supplier && (prevails || was->second == own))
       own = supplier;
@@ -266,6 +289,9 @@ void SupplyState::add_change(const SupplyState& from, const SupplyState& to, boo
       own.rows = 0;
       own.source.drop();
     }
+  }
+  for (const auto& [id, outcome] : to.suppliers.outcomes) {
+    if (SourceOutcome& own = suppliers.outcomes[id]; outcome.time_ms > own.time_ms) own = outcome;
   }
   for (const auto& [kind, ids] : to.suppliers.defaults)
     suppliers.defaults[kind] = united(suppliers.defaults[kind], ids);

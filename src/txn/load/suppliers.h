@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/coding.h"
 #include "braid/result.h"
 #include "storage/table/change_set.h"
 
@@ -117,9 +118,25 @@ SupplierIds united(const SupplierIds& one, const SupplierIds& other);
 std::string encode_supplier_ids(const SupplierIds& ids);
 Result<SupplierIds> decode_supplier_ids(std::string_view bytes);
 
+/// How a reading of a source has ended. It quotes no value of a row.
+struct SourceOutcome {
+  std::int64_t time_ms = 0;
+  std::string principal = {};
+  /// One of these two is empty.
+  std::string changes = {};
+  std::string refusal = {};
+
+  void put(base::ByteWriter& out) const;
+  static SourceOutcome read(base::ByteReader& in);
+  friend bool operator==(const SourceOutcome&, const SourceOutcome&) = default;
+};
+using SourceOutcomes = std::map<std::uint64_t, SourceOutcome>;
+
 struct Suppliers {
   std::map<std::uint64_t, Supplier> by_id = {};
   std::map<RowKind, SupplierIds> defaults = {};
+  /// The last loads and refreshes that have made this version.
+  SourceOutcomes outcomes = {};
 
   std::optional<std::uint64_t> find(const InputName& name) const;
   /// Adds it if necessary.

@@ -4,14 +4,38 @@
 #include "storage/table/row_hash.h"
 
 namespace braid::merge {
+namespace {
 
-Result<table::BuiltChanges> remove_rows(const history::Store& store, const table::Image& image,
-                                        const write::RowIds& rows) {
+Result<table::BuiltChanges> build_on_source(const history::Store& store, const table::Image& image,
+                                            std::span<const table::RowWrite> written,
+                                            const write::RowIds& removed) {
   table::MutationBuilder builder(
       image, {.hash_salt = table::content_hash_salt(store.graph), .is_bound = false});
   builder.watch([&store] { return store.poll(); });
-  for (const auto& [table, ids] : rows) BRAID_TRY(builder.remove_all(table, ids));
+  for (table::RowWrite row : written) {
+    if (row.assigned.empty() || !row.id) continue;
+    row.type = table::type_of(image.schema(), row.type->id);
+    BRAID_ASSIGN(const auto stored, image.find(row.type->id, *row.id));
+    BRAID_TRY(stored ? builder.update(row.type->id, *row.id, row.assigned) : builder.insert(row));
+  }
+  for (const auto& [table, ids] : removed) BRAID_TRY(builder.remove_all(table, ids));
   return std::move(builder).finish();
+}
+
+}  // namespace
+
+Result<table::BuiltChanges> remove_rows(const history::Store& store, const table::Image& image,
+                                        const write::RowIds& rows) {
+  return build_on_source(store, image, {}, rows);
+}
+
+Result<table::BuiltChanges> edit_rows(const history::Store& store, const table::Image& image,
+                                      std::span<const table::RowWrite> edits) {
+  write::RowIds removed;
+  for (const table::RowWrite& row : edits) {
+    if (row.assigned.empty() && row.id) removed[row.type->id].push_back(*row.id);
+  }
+  return build_on_source(store, image, edits, removed);
 }
 
 void UnstoredVersion::add(const history::Store& store, table::ChangeSet rows) {

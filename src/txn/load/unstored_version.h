@@ -3,6 +3,7 @@
 // dry or a refused one stores no row. Threads: one.
 #pragma once
 
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -16,6 +17,10 @@ namespace braid::merge {
 /// Deletes the rows that have left their inputs, and their edges.
 Result<table::BuiltChanges> remove_rows(const history::Store& store, const table::Image& image,
                                         const write::RowIds& rows);
+
+/// Applies write::SourceEdits.
+Result<table::BuiltChanges> edit_rows(const history::Store& store, const table::Image& image,
+                                      std::span<const table::RowWrite> edits);
 
 class UnstoredVersion {
  public:

@@ -6,6 +6,7 @@
 #include <bit>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/value/type.h"
 
@@ -31,12 +32,28 @@ const char* first_family_name(unsigned families) {
   return kValueFamilyNames.at(static_cast<std::size_t>(std::countr_zero(families)));
 }
 
-/// All rows leave, or at least three that are more than a tenth.
-bool is_doubtful_loss(std::uint64_t lost, std::uint64_t all) {
-  return lost > 0 && (lost == all || (lost >= 3 && 10 * lost > all));
+}  // namespace
+
+std::string loss_doubt(const RowCounts& counts, std::string_view noun) {
+  const std::uint64_t lost =
+      std::max(counts.lost, counts.unreadable) + counts.bad - counts.unreadable;
+  // All rows leave, or at least three that are more than a tenth.
+  if (counts.stored == 0 ||
+      (counts.lost < counts.stored && (lost < 3 || 10 * lost <= counts.stored)))
+    return {};
+  if (counts.bad == 0)
+    return fmt::format("{} of {} {} would be deleted", lost, counts.stored, noun);
+  return fmt::format("it had {} {}, and {} are bad or missing", counts.stored, noun, lost);
 }
 
-}  // namespace
+std::string changes_text(const RowCounts& counts) {
+  std::vector<std::string> parts;
+  if (counts.added > 0) parts.push_back(fmt::format("+{}", counts.added));
+  if (counts.changed > 0) parts.push_back(fmt::format("~{}", counts.changed));
+  if (counts.removed > 0) parts.push_back(fmt::format("-{}", counts.removed));
+  const std::string text = parts.empty() ? "none" : fmt::to_string(fmt::join(parts, " "));
+  return counts.bad == 0 ? text : fmt::format("{} ({} bad)", text, counts.bad);
+}
 
 VersionDoubts::Kind& VersionDoubts::add_values(const VersionRow& row, bool is_stored,
                                                bool is_in_new_version) {
@@ -62,7 +79,9 @@ void VersionDoubts::add_stored(const VersionRow& row, Fate fate) {
   Kind& kind = add_values(row, true, fate == Fate::kSame);
   if (kind.stored++ == 0) kind.label = row.fields.label();
   kind.gone += fate == Fate::kGone ? 1 : 0;
-  if (fate == Fate::kChanged) kind.moved.add_earlier(row.id, row.fields);
+  if (fate != Fate::kChanged) return;
+  ++kind.changed;
+  kind.moved.add_earlier(row.id, row.fields);
 }
 
 void VersionDoubts::add_changed(const VersionRow& row) {
@@ -105,37 +124,46 @@ std::string VersionDoubts::column_doubt(TableId table, const Column& column,
   return fmt::format("would change from {} to {}", name_of(was->type), name_of(is->type));
 }
 
-std::vector<std::string> VersionDoubts::doubts(const Versions& versions) const {
-  std::vector<std::string> found;
-  const auto is_stored = [](const auto& each) { return each.second.stored > 0; };
-  const bool by_type = versions.has_tables && std::ranges::count_if(kinds_, is_stored) > 1;
-  std::uint64_t lost = 0;
-  std::uint64_t stored = 0;
+RowCounts VersionDoubts::counts() const {
+  RowCounts all;
   std::uint64_t loaded = 0;
   for (const auto& [key, kind] : kinds_) {
-    lost += kind.lost();
-    stored += kind.stored;
     loaded += kind.loaded;
-    if (by_type && is_doubtful_loss(kind.lost(), kind.stored)) {
-      found.push_back(
-          fmt::format("{} of {} {} rows would be deleted", kind.lost(), kind.stored, kind.label));
-    }
+    all.stored += kind.stored;
+    all.changed += kind.changed;
+    all.removed += kind.gone;
+    all.lost += kind.lost();
   }
-  if (found.empty() && is_doubtful_loss(lost, stored))
-    found.push_back(fmt::format("{} of {} rows would be deleted", lost, stored));
+  all.added = loaded - std::min(loaded, all.stored - all.removed);
+  return all;
+}
+
+std::vector<Doubt> VersionDoubts::doubts(const Versions& versions, const RowCounts& all) const {
+  std::vector<Doubt> found;
+  const auto add = [&](std::string text) {
+    if (!text.empty()) found.push_back({std::move(text)});
+  };
+  const auto is_stored = [](const auto& each) { return each.second.stored > 0; };
+  const bool by_type = versions.has_tables && std::ranges::count_if(kinds_, is_stored) > 1;
+  std::uint64_t loaded = 0;
+  for (const auto& [key, kind] : kinds_) {
+    loaded += kind.loaded;
+    if (by_type)
+      add(loss_doubt({.stored = kind.stored, .lost = kind.lost()}, kind.label + " rows"));
+  }
+  if (found.empty()) add(loss_doubt(all, "rows"));
   if (versions.allows_loss) found.clear();
-  if (versions.has_lost_line_break && loaded <= stored)
-    found.emplace_back("its last line no longer ends with a line break, so it may be cut off");
+  if (versions.has_lost_line_break && loaded <= all.stored)
+    add("its last line no longer ends with a line break, so it may be cut off");
   for (const auto& [key, kind] : kinds_) {
     for (const Column& column : kind.columns) {
       if (const std::string change = column_doubt(key.table, column, versions); !change.empty())
-        found.push_back(fmt::format("the column \"{}\" {}", column.name, change));
+        add(fmt::format("the column \"{}\" {}", column.name, change));
     }
     if (const auto move = kind.moved.example()) {
-      found.push_back(
-          fmt::format("the rows seem to be renumbered, because the values of the row {} now stand "
-                      "under {}",
-                      move->first, move->second));
+      found.push_back({"the rows seem to be renumbered",
+                       fmt::format(", because the values of the row {} now stand under {}",
+                                   move->first, move->second)});
     }
   }
   return found;

@@ -18,6 +18,34 @@
 
 namespace braid::write {
 
+struct Doubt {
+  /// A sentence without the name of the input. It quotes no value of a row.
+  std::string text;
+  /// What follows the sentence in a message.
+  std::string advice = {};
+  /// The id of the source, and the name of the input.
+  std::uint64_t source = 0;
+  std::string input = {};
+};
+
+/// Compares the rows of two versions.
+struct RowCounts {
+  /// The rows of the last version.
+  std::uint64_t stored = 0;
+  std::uint64_t added = 0;
+  std::uint64_t changed = 0;
+  std::uint64_t removed = 0;
+  /// The missing rows. Without a key, it is the number by which the table shrinks.
+  std::uint64_t lost = 0;
+  /// The bad rows, and those of them that may be any of the missing ones.
+  std::uint64_t bad = 0;
+  std::uint64_t unreadable = 0;
+};
+/// The result is empty unless the version loses too many. `noun` names them, as "rows" does.
+std::string loss_doubt(const RowCounts& counts, std::string_view noun);
+/// The result is like "+3 ~1 -2".
+std::string changes_text(const RowCounts& counts);
+
 /// It borrows its members.
 struct VersionRow {
   RowKind kind;
@@ -54,8 +82,10 @@ class VersionDoubts {
   bool needs_recount() const;
   /// Takes a row of the last version again.
   void recount(const VersionRow& row);
-  /// Each is a sentence without the name of the input.
-  std::vector<std::string> doubts(const Versions& versions) const;
+  /// It leaves the counts of bad rows at 0.
+  RowCounts counts() const;
+  /// `all` is counts() with the bad rows.
+  std::vector<Doubt> doubts(const Versions& versions, const RowCounts& all) const;
 
  private:
   struct Column {
@@ -74,6 +104,7 @@ class VersionDoubts {
     std::string label;
     std::uint64_t loaded = 0;
     std::uint64_t stored = 0;
+    std::uint64_t changed = 0;
     std::uint64_t gone = 0;
     bool has_key = true;
 

@@ -245,7 +245,8 @@ Status Gateway::add_operations(commit::MutationBatch& batch,
     if ((request.domain == commit::kReviewDomain && method_ != Method::review &&
          method_ != Method::merge && method_ != Method::join && method_ != Method::delete_branch) ||
         (request.domain == commit::kFenceDomain && method_ != Method::clear_fence) ||
-        (request.domain == commit::kCloneDomain && method_ != Method::receive)) {
+        (request.domain == commit::kCloneDomain && method_ != Method::receive) ||
+        (request.domain == commit::kSourceDomain && method_ != Method::load)) {
       return Error(ErrorCode::denied, "only the engine changes this domain")
           .with("domain", request.domain);
     }

@@ -468,8 +468,8 @@ class CommandLine(FolderCase):
         for infer in ([], ["--infer"]):
             refresh = "load", "g", "--data", "firms.csv", "--mode", "refresh", *infer
             self.assertRegex(self.run_braid(*refresh, status=1).stderr,
-                             "correct the rows?; --dry-run with --rejects")
-            self.run_braid(*refresh, "--dry-run", "--rejects", f"bad{len(infer)}.csv")
+                             "--rejects")
+            self.run_braid(*refresh, "--rejects", f"bad{len(infer)}.csv")
             self.assertIn("Elm", (self.folder / f"bad{len(infer)}.csv").read_text())
 
     def test_an_edge_list_brings_and_takes_its_nodes(self):

@@ -149,8 +149,9 @@ def absorb(w, actor):
         w.ledger.absorbed[b.id] = a.id
 
 
-def file_of(w):
+def file_of(w, bad_rows=()):
     lines = [f"{name},{owner},{text}\n" for name, (owner, text) in w.people.items()]
+    lines += bad_rows
     return [{"name": "people.csv", "text": "name,owner,text\n" + "".join(lines), "type": "Person"}]
 
 
@@ -162,8 +163,13 @@ def refresh(w, actor):
     name = w.random.choice(list(w.people))
     w.people[name] = (w.random.choice(AGENTS), w.marker())
     is_known = w.ask("source list").rows()
+    bad_rows = [w.random.choice([f"{name},ann,{w.marker()}\n", f"{name}\n"])]
+    rejects = "bad_rows" if is_known and w.random.random() < 0.4 else None
     with unprotected(w):
-        w.call(actor, "load", data=file_of(w), source="people", yes=True,
+        if is_known and w.random.random() < 0.4:  # a refusal stores none of the values
+            w.call(actor, "load", data=file_of(w, bad_rows), source="people", mode="refresh")
+        w.call(actor, "load", data=file_of(w, bad_rows if rejects else ()), source="people",
+               yes=True, rejects=rejects,
                **({"mode": "refresh", "strategy": "theirs"} if is_known
                   else {"infer": not w.is_typed}))
     w.read("source list")

@@ -89,8 +89,8 @@ void declare(Commands& commands) {
        .examples = {"braid refresh shop.braid", "braid refresh shop.braid people orders --dry-run"},
        .fields = ops::fields(ops::kGraph, ops::kRefreshedSources, load.named("infer"),
                              load.named("no_infer"), load.named("dry_run"), load.named("strategy"),
-                             load.named("accept"), load.named("memory"), ops::kBranchWriteFields,
-                             ops::kWriteFields),
+                             load.named("accept"), load.named("rejects"), load.named("memory"),
+                             ops::kBranchWriteFields, ops::kWriteFields),
        .run = in_terminal<run_refresh>});
 }
 

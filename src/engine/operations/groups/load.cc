@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "braid/rdf.h"
+#include "engine/core/refresh.h"
 #include "engine/core/vector_warnings.h"
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
@@ -137,9 +138,17 @@ Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const Loa
 Result<Receipt> load_step(Call& call, Graph& graph, std::vector<InputFile> files, LoadOptions load,
                           Value::Object& plan) {
   if (decide_inference(call, graph, load, files)) {
-    BRAID_ASSIGN(const Inference inference, Inference::for_graph(call, files, graph, load));
-    BRAID_ASSIGN(Receipt receipt, inference.load(call, graph, load));
-    inference.add_plan(call, plan);
+    const Result<Inference> inference = Inference::for_graph(call, files, graph, load);
+    if (!inference && load.mode == LoadMode::kRefresh && !call.host().staging()) {
+      std::vector<LoadSource> inputs;
+      inputs.reserve(files.size());
+      for (const InputFile& file : files)
+        inputs.push_back(LoadSource{file.path, {}}.with(file.options));
+      static_cast<void>(engine::record_refusal(graph, inputs, load, inference.error()).ok());
+    }
+    BRAID_TRY(inference);
+    BRAID_ASSIGN(Receipt receipt, inference->load(call, graph, load));
+    inference->add_plan(call, plan);
     return receipt;
   }
   BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths_of(files), load));

@@ -52,6 +52,8 @@ std::vector<std::string> key_of(const schema::Schema& schema, const std::string&
   return names;
 }
 
+Value text_or_null(const std::string& text) { return text.empty() ? Value() : well_formed(text); }
+
 Value joined_or_null(const std::vector<std::string>& texts, std::string_view separator = ", ") {
   return texts.empty() ? Value() : well_formed(fmt::to_string(fmt::join(texts, separator)));
 }
@@ -76,7 +78,11 @@ std::vector<Value> source_row(const SourceInfo& source, const schema::Schema& sc
           joined_or_null(source.types),
           source.types.size() == 1 ? joined_or_null(key_of(schema, source.types.front())) : Value(),
           source.rows,
-          joined_or_null(options, " ")};
+          joined_or_null(options, " "),
+          source.read_ms == 0 ? Value() : Value(DateTime{source.read_ms}),
+          text_or_null(source.read_by),
+          text_or_null(source.changes),
+          text_or_null(source.refusal)};
 }
 
 Status run_list(Call& call) {
@@ -85,7 +91,9 @@ Status run_list(Call& call) {
   BRAID_ASSIGN(const std::vector<SourceInfo> sources, engine::list_sources(graph, branch, {}));
   BRAID_ASSIGN(const Snapshot head, graph.read(branch));
   BRAID_ASSIGN(const auto catalog, schema::make_catalog(head.schema()));
-  QueryResult rows{{"name", "files", "type", "key", "rows", "options"}, {}};
+  QueryResult rows{{"name", "files", "type", "key", "rows", "options", "read_at", "read_by",
+                    "changes", "refusal"},
+                   {}};
   for (const SourceInfo& source : sources)
     rows.rows.push_back(source_row(source, catalog.schema()));
   return call.reply_rows(rows);
@@ -137,7 +145,7 @@ void declare(Operations& table) {
                    .examples = {"braid source list shop.braid"},
                    .not_in = {.cypher = kForClients}});
   table.push_back({.name = "source list",
-                   .summary = "List sources",
+                   .summary = "List sources, and how each was last read",
                    .examples = {"braid source list shop.braid"},
                    .fields = fields(kGraph, kBranch, kRowFields),
                    .access = reads_graph(),

@@ -68,23 +68,31 @@ const commit::DomainHandler* clone_handler() {
   return &handler;
 }
 
+const commit::DomainHandler* source_handler() {
+  static const NamedValues handler(commit::kSourceDomain, R"("source list")");
+  return &handler;
+}
+
 DomainRequest set_merge_state(BranchIncarnation target, Value::Object values) {
   return {kMergeDomain, "set", std::to_string(target.value), std::move(values)};
 }
 
 Result<Value::Object> merge_state(const state::StateView& state, Position position,
                                   BranchIncarnation target) {
+  return named_values({state, kMergeDomain, position}, std::to_string(target.value));
+}
+
+Result<Value::Object> named_values(const commit::DomainView& view, std::string_view scope) {
   Value::Object values;
-  const commit::DomainView view(state, kMergeDomain, position);
   const auto add = [&](std::string_view key, std::string_view value) -> Result<bool> {
     base::ByteReader reader(value);
     Value::Object one = columnar::read_fields(reader);
     if (one.values.size() != 1) reader.fail();
-    BRAID_TRY(reader.finish("the state of a merge"));
+    BRAID_TRY(reader.finish("a named value of a domain"));
     columnar::append_field(values, key, std::move(one.values.front()));
     return true;
   };
-  BRAID_TRY(view.scan(std::to_string(target.value), {}, add));
+  BRAID_TRY(view.scan(scope, {}, add));
   return values;
 }
 

@@ -12,6 +12,10 @@ namespace braid::domain {
 const commit::DomainHandler* merge_handler();
 /// The domain `clone` stores named values in the same way (txn/commit/clone_state.h).
 const commit::DomainHandler* clone_handler();
+/// So does the domain `source` (txn/load/source_outcomes.h).
+const commit::DomainHandler* source_handler();
+/// All values of a scope of one of these domains, by name.
+Result<Value::Object> named_values(const commit::DomainView& view, std::string_view scope);
 
 /// Sets the values; null removes one.
 DomainRequest set_merge_state(BranchIncarnation target, Value::Object values);

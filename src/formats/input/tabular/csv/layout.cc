@@ -264,8 +264,9 @@ class LayoutDetector {
         return rival.delimiter != trial.delimiter && is_refuted(trial, rival);
       });
       const bool has_names = trial.matches >= 2 || (trial.matches == 1 && trial.best == 0);
-      return std::tuple(is_possible, has_names ? trial.matches : 0, trial.fields == options_.columns.size(),
-                        trial.agreeing, trial.delimiter == '\t');
+      return std::tuple(is_possible, has_names ? trial.matches : 0,
+                        trial.fields == options_.columns.size(), trial.agreeing,
+                        trial.delimiter == '\t');
     };
     trial_ = trials.front();
     bool is_tied = false;

@@ -114,7 +114,14 @@ class CompositeFinder {
     TypeSurvey& type = types_[index];
     const TableSurvey& table = survey_.table_of(type);
     ColumnList members = columns_in(type, tuple_named(type, table.info.primary_key));
-    if (members.empty() && std::ranges::any_of(type.columns, &ColumnSurvey::is_property)) {
+    if (!table.key_columns.empty()) {
+      // The endpoints are among the columns only if inference has found them.
+      members.clear();
+      for (const std::string& name : table.key_columns) {
+        for (const std::size_t column : tuple_named(type, std::array{name}))
+          members.push_back(&type.columns[column]);
+      }
+    } else if (members.empty() && std::ranges::any_of(type.columns, &ColumnSurvey::is_property)) {
       Tuple endpoints;
       if (type.links.begin()->first.first == TypeSurvey::kAllTables)
         endpoints = tuple_named(type, table.endpoint_columns);

@@ -71,7 +71,8 @@ class DeclarationWriter {
       if (is_first) describe_files(type, plan);
       describe_facts(type, plan);
       if (!type.former_key.empty()) describe_key_change(type, plan);
-      if (type.is_edge && !survey_.table_of(type).key_columns.empty())
+      if (!survey_.table_of(type).key_columns.empty() &&
+          (type.is_edge || schema::find_clause(&plan, "match") != nullptr))
         declare_clause(plan, "confirmed");
       if (!survey_.table_of(type).key_columns.empty() &&
           schema::find_clause(&plan, "match") != nullptr) {

@@ -48,7 +48,8 @@ class InputSurveyor {
       BRAID_ASSIGN(plan_,
                    survey_.context.plan.add_column_options(file_, chunk, options_, warnings_));
       table_.options = options_;
-      if (table_.key_columns.empty()) table_.key_columns = composite_id_columns(chunk, options_);
+      if (table_.key_columns.empty())
+        table_.key_columns = composite_id_columns(chunk, options_, plan_);
       if (!table_.key_columns.empty()) {
         table_.info.primary_key = table_.key_columns;
         options_.id_column.clear();

@@ -16,7 +16,8 @@ inline constexpr std::string_view kJsonSpace = " \t\r\n";
 
 /// The objects of JSON Lines or of an array. `is_wrapped`: they are two levels deep, as in
 /// {"nodes": [...], "rels": [...]}.
-std::unique_ptr<TableSource> table_of_objects(Input input, JsonShape shape, bool is_wrapped = false);
+std::unique_ptr<TableSource> table_of_objects(Input input, JsonShape shape,
+                                              bool is_wrapped = false);
 
 /// Flat objects: those of the array that InputOptions::json_rows names, if it is set.
 Result<std::unique_ptr<TableSource>> flat_json_table(Input input);

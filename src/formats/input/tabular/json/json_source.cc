@@ -297,7 +297,8 @@ Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
   const bool is_apoc = is_wrapped || first.is_apoc();
   std::string remedy = is_apoc ? "" : first.frame_remedy();
   const bool may_be_graph = first.may_be_node_link(input);
-  const bool may_have_rows = !is_apoc && (first.is_cut() || first.may_have_rows(graph::kRowsDepthMax));
+  const bool may_have_rows =
+      !is_apoc && (first.is_cut() || first.may_have_rows(graph::kRowsDepthMax));
   const bool may_be_elements = warnings != nullptr && first.may_be_cytoscape_array(input);
   bool is_single = false;
   if (warnings != nullptr && (may_be_graph || may_have_rows || !remedy.empty())) {

@@ -79,7 +79,9 @@ Result<std::string> find_wrapped_rows(const graph::ObjectMembers& object, const 
 
   // What is expected of a row tells which of the two is one. So a graph keeps its first reading.
   const std::set<std::string> expected = wrapped::expected_keys(input);
-  const auto is_expected = [&](std::string_view name) { return expected.contains(match_key(name)); };
+  const auto is_expected = [&](std::string_view name) {
+    return expected.contains(match_key(name));
+  };
   const auto outer = std::ranges::count_if(object.tables, is_expected) +
                      std::ranges::count_if(object.others, is_expected);
   const auto inner = std::ranges::count_if(object.first_row, is_expected);
@@ -87,8 +89,8 @@ Result<std::string> find_wrapped_rows(const graph::ObjectMembers& object, const 
     return is_expected(path) || is_expected(wrapped::first_step(path));
   };
   if (outer >= inner && std::ranges::any_of(arrays, is_property)) return std::string();
-  if (!is_geojson && (outer > inner || ((outer > 0 || inner == 0) &&
-                                        wrapped::has_identity(object, arrays.front()))))
+  if (!is_geojson && (outer > inner ||
+                      ((outer > 0 || inner == 0) && wrapped::has_identity(object, arrays.front()))))
     return std::string();
   if (object.arrays.empty()) {
     // A list without elements may as well be one of tags.

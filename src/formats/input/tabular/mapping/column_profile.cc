@@ -456,8 +456,11 @@ bool ColumnProfile::is_doubtful(std::string_view text, const HeaderField& field,
   }
   outlier_ = {
       .kind = "doubtful_number",
-      .message = may_be_list ? fmt::format("\"{}\" may be a list; if it is a number, pass <decimal_mark ,>"_refs, excerpt_of(text))
-                             : candidate::final_zero_cause(text, field),
+      .message =
+          may_be_list
+              ? fmt::format("\"{}\" may be a list; if it is a number, pass <decimal_mark ,>"_refs,
+                            excerpt_of(text))
+              : candidate::final_zero_cause(text, field),
       .line = line};
   return true;
 }

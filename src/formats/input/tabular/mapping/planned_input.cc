@@ -330,8 +330,12 @@ bool InputPlan::knows(const std::string& table) const {
          (!graph->is_schemaless() && !types_of_file(*graph, table).empty());
 }
 
-std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& options) {
-  if (options.id_column.find(',') == std::string::npos) return {};
+std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& options,
+                                              const Declaration* plan) {
+  const auto match = schema::arguments_of(plan, "match");
+  const bool may_be_one = !match.empty() && !plan->is_edge && !options.id_column.empty() &&
+                          (match.size() > 1 || schema::find_clause(plan, "confirmed") != nullptr);
+  if (!may_be_one && options.id_column.find(',') == std::string::npos) return {};
   InputOptions others = options;
   others.id_column.clear();
   load::Warnings repeated_later;
@@ -339,7 +343,10 @@ std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& 
   const auto is_whole = [&](const HeaderField& field) {
     return field.column == options.id_column || field.name == options.id_column;
   };
-  if (!header || std::ranges::any_of(header->fields, is_whole)) return {};
+  if (!header) return {};
+  if (const auto whole = std::ranges::find_if(header->fields, is_whole);
+      whole != header->fields.end())
+    return may_be_one ? std::vector{whole->name} : std::vector<std::string>();
   const HeaderIndex index(header->fields);
   std::vector<std::string> names;
   for (const std::string_view part : split_keys(options.id_column, ',')) {
@@ -349,14 +356,15 @@ std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& 
     if (std::ranges::count(names, header->fields[at].name) == 0)
       names.push_back(header->fields[at].name);
   }
-  return names.size() > 1 ? names : std::vector<std::string>();
+  return may_be_one || names.size() > 1 ? names : std::vector<std::string>();
 }
 
 Status InputPlan::drop_composite_id(const std::string& file, Chunk& first,
                                     InputOptions& options) const {
-  std::vector<std::string> given = composite_id_columns(first, options);
-  if (given.empty()) return Unit{};
+  if (options.id_column.empty()) return Unit{};
   const Declaration* const plan = declaration_for(*this, file, options);
+  std::vector<std::string> given = composite_id_columns(first, options, plan);
+  if (given.empty()) return Unit{};
   std::vector<std::string> key;
   for (const std::string& name :
        schema::arguments_of(plan, schema::find_clause(plan, "key") != nullptr ? "key" : "match")) {

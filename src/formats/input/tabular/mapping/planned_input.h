@@ -54,8 +54,10 @@ bool is_planned_set(const std::string& pattern, const std::string& file);
 /// Whether the file has no name, that of the type, or that of a `file` clause.
 bool is_usual_file(const schema::NamedDeclaration& plan, const std::string& file);
 
-/// The columns of an `id_column` such as "order,line". Empty if it names fewer than two.
-std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& options);
+/// The columns of an `id_column` such as "order,line". Empty if it names fewer than two, unless
+/// the `plan` has nodes that are matched by their values. Those keep their ids.
+std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& options,
+                                              const schema::NamedDeclaration* plan);
 
 /// Whether the names differ only in a word such as a month, as OrdersJan and Order do.
 bool may_be_parts(std::string_view type, std::string_view other);

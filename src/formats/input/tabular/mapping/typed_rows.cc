@@ -344,7 +344,8 @@ class TypedRows {
       if (binding.has_aliases && !filled.insert(index).second)
         return fatal(binding.unknown_column(header_.fields[column], false));
       if (target_->guesses[index] == schema::Guess::kEmpty) add_first_value(column, index);
-      const bool has_unit = columnar::is_numeric(property.type.kind) && units_.applies_to(cell, columns_[column]) &&
+      const bool has_unit = columnar::is_numeric(property.type.kind) &&
+                            units_.applies_to(cell, columns_[column]) &&
                             (!table_.is_export || may_be_amount(cell.text));
       if (!has_unit && assign_plain(cell, property.type, index)) continue;
       auto& [position, value] = out_.assigned.emplace_back();

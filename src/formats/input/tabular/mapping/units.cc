@@ -83,8 +83,9 @@ bool UnitCheck::is_percentage(const PropertyName& name) const {
 }
 
 std::optional<load::ValueProblem> UnitCheck::check(std::size_t column, const PropertyName& name,
-                                                   const HeaderField& field, const Column& read, const Cell& cell,
-                                                   const Value& value, bool is_guess) {
+                                                   const HeaderField& field, const Column& read,
+                                                   const Cell& cell, const Value& value,
+                                                   bool is_guess) {
   const std::optional<double> magnitude = magnitude_of(value);
   if (!magnitude) return std::nullopt;
   const auto amount = split_amount(base::trim_blanks(cell.text));

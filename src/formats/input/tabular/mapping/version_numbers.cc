@@ -65,8 +65,7 @@ std::optional<VersionNumbers::Example> VersionNumbers::find() const {
   return std::nullopt;
 }
 
-Status refuse_versions(const VersionNumbers& values, const HeaderField& field,
-                       bool is_typed) {
+Status refuse_versions(const VersionNumbers& values, const HeaderField& field, bool is_typed) {
   const std::optional<VersionNumbers::Example> found = values.find();
   if (!found) return Unit{};
   const std::string remedy =

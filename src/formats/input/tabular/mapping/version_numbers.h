@@ -50,7 +50,6 @@ class VersionNumbers {
 };
 
 /// Fails if a column that is loaded as numbers has versions. `is_typed`: the graph has a schema.
-Status refuse_versions(const VersionNumbers& values, const HeaderField& field,
-                       bool is_typed);
+Status refuse_versions(const VersionNumbers& values, const HeaderField& field, bool is_typed);
 
 }  // namespace braid::tabular
