@@ -255,9 +255,7 @@ Status Refresh::prepare(const std::string& name,
   for (const auto& [id, supplier] : changed.by_id) {
     if (!supplier.source.is_dropped || state_.suppliers.is_gone(id)) continue;
     dropped_.push_back(id);
-    BRAID_ASSIGN(const history::CommitView source, head_of(manifest::kSourceBranch));
-    BRAID_ASSIGN(const auto edits, write::rows_of_dropped(store_, source.image, id, state_));
-    BRAID_TRY(edit_source(edits));
+    BRAID_TRY(free_rows(id));
   }
   state_.suppliers = std::move(changed);
   names_ = {name};

@@ -65,6 +65,8 @@ class Refresh {
   Status edit_source(const write::SourceEdits& edits);
   /// Gives the source branch the rows and the schema of the commit.
   Status move_source_to(const history::Revision& commit);
+  /// Removes the rows that only this source has supplied from the source branch.
+  Status free_rows(std::uint64_t dropped);
   /// These two return false, and change nothing, if the rows of the source branch do not fit.
   Result<bool> adopt_schema(const std::shared_ptr<const schema::Catalog>& catalog);
   Result<bool> replay_on_source(const VersionChange& change, bool is_of_target = false);

@@ -165,18 +165,32 @@ std::optional<PastLoad> past_load_of(const history::ReadCommit& read,
   return load;
 }
 
+/// The source branch, and the earlier branches of that name whose versions have tags.
+std::set<BranchIncarnation> branches_with_versions(const manifest::Root& root) {
+  std::set<BranchIncarnation> found;
+  for (const manifest::Branch* const branch : root.branches.unordered()) {
+    if (branch->name == manifest::kSourceBranch) found.insert(branch->incarnation);
+    if (manifest::is_of_refresh(manifest::tag_name_of(branch->name).value_or("")) &&
+        !branch->forks.empty())
+      found.insert(branch->forks.front().branch);
+  }
+  return found;
+}
+
 /// What the source branch had stored at the version.
 Result<write::SupplyState> read_supply_state(const history::AncestryIndex& index,
-                                             BranchIncarnation source,
+                                             const std::set<BranchIncarnation>& branches,
                                              const history::Revision& version, bool with_claims) {
   write::SupplyState state;
   if (!version) return state;
   const Position last = version->position;
-  BRAID_ASSIGN(const auto marks, index.marks(table::MarkKind::kSupplied, {}, 0,
-                                             {source, Position{last.value - 1}, last}));
-  if (marks.empty()) return state;
-  BRAID_ASSIGN(state.suppliers, write::Suppliers::decode(marks.front().detail));
-  if (with_claims) BRAID_TRY(read_claims(index, {source, {}, last}, state.claims));
+  for (const BranchIncarnation source : branches) {
+    BRAID_ASSIGN(const auto marks, index.marks(table::MarkKind::kSupplied, {}, 0,
+                                               {source, Position{last.value - 1}, last}));
+    if (marks.empty()) continue;
+    BRAID_ASSIGN(state.suppliers, write::Suppliers::decode(marks.front().detail));
+    if (with_claims) BRAID_TRY(read_claims(index, {source, {}, last}, state.claims));
+  }
   return state;
 }
 
@@ -545,10 +559,10 @@ Result<BasePlan> plan_base(const history::Store& store, const history::CommitVie
 Result<write::SupplyState> state_of_base(const history::AncestryIndex& index,
                                          const SourceVersions& versions, const BasePlan& plan,
                                          bool with_claims) {
-  const manifest::Branch* const source = index.root().branch(manifest::kSourceBranch);
-  if (source == nullptr || versions.current.empty()) return write::SupplyState();
+  if (versions.current.empty()) return write::SupplyState();
+  const std::set<BranchIncarnation> branches = branches_with_versions(index.root());
   const auto read = [&](const history::Revision& version) {
-    return read_supply_state(index, source->incarnation, version, with_claims);
+    return read_supply_state(index, branches, version, with_claims);
   };
   BRAID_ASSIGN(write::SupplyState state, read(versions.current.front().commit));
   for (const VersionChange& change : plan.changes) {

@@ -121,6 +121,21 @@ Status Refresh::move_source_to(const history::Revision& commit) {
   return Error(ErrorCode::history_reclaimed, "an earlier version of the inputs cannot be restored");
 }
 
+Status Refresh::free_rows(std::uint64_t dropped) {
+  BRAID_ASSIGN(const history::CommitView source, head_of(manifest::kSourceBranch));
+  BRAID_ASSIGN(const auto edits, write::rows_of_dropped(store_, source.image, dropped, state_));
+  BRAID_TRY(edit_source(edits));
+  if (edits.empty() || history::lineage_of(source.branch).size() < 2) return Unit{};
+  // A fork keeps the rows of the commit at which it began, so the branch starts again with a copy.
+  BRAID_TRY(keep_version(before_, base_state_.claims));
+  BRAID_ASSIGN(const history::CommitView freed, head_of(manifest::kSourceBranch));
+  BRAID_TRY(keep_version(freed.branch.head, base_state_.claims));
+  BRAID_ASSIGN(const write::Gateway gateway, writer_.enter(write::Method::delete_branch, own_));
+  BRAID_TRY(write::delete_if_unmoved(gateway, freed.branch, own_));
+  BRAID_TRY(move_source_to({}));
+  return move_source_to(freed.branch.head);
+}
+
 Result<bool> Refresh::adopt_schema(const std::shared_ptr<const schema::Catalog>& catalog) {
   bool fits = true;
   BRAID_TRY(
@@ -150,7 +165,9 @@ Result<bool> Refresh::adopt_schema(const std::shared_ptr<const schema::Catalog>&
 
 Result<bool> Refresh::restore_versions() {
   BRAID_ASSIGN(const auto root, writer_.root());
-  if (root->branch(manifest::kSourceBranch) == nullptr) return false;
+  if (root->branch(manifest::kSourceBranch) == nullptr &&
+      root->branch(keeper_name(versions_.current.front().commit.position)) == nullptr)
+    return false;
   BRAID_TRY(move_source_to(versions_.current.front().commit));
   for (const VersionChange& change : base_plan_.changes) {
     BRAID_ASSIGN(const bool fits, replay_on_source(change));

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "storage/table/schemaless_row.h"
+#include "storage/table/validators.h"
 #include "txn/load/loaded_inputs.h"
 
 namespace braid::write {
@@ -30,7 +32,9 @@ Status reject_repeated_keys(PlannedRows& load, const RowTest& is_repeated) {
     ++counts[load.rows.file_of(row.ordinal)];
     return load.bad_rows.reject(
         load.rows, row.ordinal,
-        table::occurs_twice(*row.type, id, row.ordinal)
+        table::row_error(ErrorCode::key_conflict,
+                         table::cited_row(*row.type, id) + " occurs twice with different values",
+                         *row.type, row.ordinal, id)
             .with("remedy",
                   "add <rejects FILE> to apply the other rows, and to keep the earlier version of "
                   "this one"_refs));

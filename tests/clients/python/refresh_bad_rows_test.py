@@ -31,15 +31,15 @@ class BadRows(BadRowCase):
     def test_a_repeated_key_keeps_its_earlier_version(self):
         self.load()
         self.set(2, "f.summary = 'kept'")
-        text = "id,name\n1,Ash\n2,Beech\n2,Box\n4,Damson\n"
+        text = "id,name\n1,Ash\n2,Beech\n2,Box\n3,Cedar\n"
         error = self.fails(braid.KeyConflictError, self.apply, text)
         self.assertIn("skip_bad_rows", error.details["remedy"])
         for _ in range(2):
             self.assertEqual([row["text"] for row in self.skipping(text).bad_rows],
                              ["2,Beech", "2,Box"])
             self.assertEqual(self.rows(),
-                             [(1, "Ash", None), (2, "Birch", "kept"), (4, "Damson", None)])
-        self.apply("id,name\n1,Ash\n2,Box\n4,Damson\n")
+                             [(1, "Ash", None), (2, "Birch", "kept"), (3, "Cedar", None)])
+        self.apply("id,name\n1,Ash\n2,Box\n3,Cedar\n")
         self.assertEqual(self.rows()[1], (2, "Box", "kept"))
 
     def test_a_new_key_that_repeats_stays_out_with_its_edges(self):
@@ -118,7 +118,7 @@ class TypedBadRows(Typed, BadRows):
 class EdgesOfSeveralPairs(BadRowCase):
     schema = """node Firm { id: I64 @key, name: String?, summary: String? }
                 node Fund { code: String @key }
-                edge Owns: Firm -> Firm | Fund -> Firm { share: I64?, checked: Bool? }"""
+                edge Owns: Firm -> Firm, Fund -> Firm { share: I64?, checked: Bool? }"""
 
     def test_bad_rows_keep_their_earlier_versions(self):
         self.load()
@@ -140,7 +140,7 @@ class WithoutKey(BadRowCase):
     SOCK = "MATCH (p:Product {handle: 'sock', size: 'M'}) "
 
     def create(self):
-        self.cli("init", self.path, *([] if self.is_typed else ["--schemaless"]), "--infer",
+        self.cli("init", self.path, "--json", *([] if self.is_typed else ["--schemaless"]), "--infer",
                  self.file("products.csv", catalogue()))
         return braid.connect(self.path)
 
@@ -186,10 +186,9 @@ class TypedWithoutKey(WithoutKey):
 
 
 class Advice(BadRowCase):
-    def follow(self, error, **options):
+    def follow(self, error, name):
         key = re.search(r"id.column[ =]\W?([\w,]+)", error.message)[1]
-        return self.graph.load(self.folder / "links.csv", mode="refresh", infer=True,
-                               id_column=key, **options)
+        return self.graph.load(self.folder / name, mode="refresh", infer=True, id_column=key)
 
     def test_the_advised_key_follows_an_annotated_edge(self):
         links = "source,relation,target,remark\n2,in,1,a\n2,near,1,b\n4,in,3,c\n1,near,3,"
@@ -200,16 +199,16 @@ class Advice(BadRowCase):
         self.file("links.csv", links + "new\n")
         error = self.doubt(self.graph.refresh)
         self.assertIn("source,target,relation", error.message)
-        self.follow(error)
+        self.follow(error, "links.csv")
         self.assertEqual(self.rows(edge + "RETURN e.remark, e.note"), [("new", "checked")])
 
     def test_one_advised_column_follows_an_annotated_node(self):
-        links = "stars,title,price\n" + "".join(f"5,Page {name},1.5\n" for name in "aabcdefg")
-        self.graph.load(self.file("links.csv", links))
+        pages = "stars,title,price\n" + "".join(f"5,Page {name},1.5\n" for name in "aabcdefg")
+        self.graph.load(self.file("pages.csv", pages))
         node = "MATCH (n {title: 'Page g'}) "
         self.graph.execute(node + "SET n.note = 'checked'")
-        self.file("links.csv", links.replace("5,Page g", "4,Page g"))
-        self.follow(self.doubt(self.graph.refresh))
+        self.file("pages.csv", pages.replace("5,Page g", "4,Page g"))
+        self.follow(self.doubt(self.graph.refresh), "pages.csv")
         self.assertEqual(self.rows(node + "RETURN n.stars, n.note"), [(4, "checked")])
         self.assertEqual(self.rows("MATCH (n) RETURN count(n)"), [(8,)])
 

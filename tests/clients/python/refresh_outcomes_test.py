@@ -18,14 +18,14 @@ class Outcomes(RefreshCase):
         row = self.listed(name, graph)
         return row["read_by"], row["changes"], row["refusal"]
 
-    def apply(self, text, **options):
-        return self.load(text, mode="refresh", **options)
+    def apply(self, text, actor="job", mode="refresh", **options):
+        return self.load(text, mode=mode, **{"as": actor}, **options)
 
     def has_file_with(self, text):
         return any(text in path.read_bytes() for path in self.path.rglob("*") if path.is_file())
 
     def test_each_reading_replaces_the_outcome(self):
-        self.load(actor="ann")
+        self.apply(FIRMS, "ann", "append")
         self.assertEqual(self.outcome(), ("ann", "+3", None))
         first = self.listed()["read_at"]
         self.apply(NEXT, actor="bob")
@@ -73,7 +73,7 @@ class Outcomes(RefreshCase):
         self.assertEqual(self.listed(), before)
 
     def test_a_merge_brings_the_outcome_of_its_branch(self):
-        self.load(actor="ann")
+        self.apply(FIRMS, "ann", "append")
         draft = self.graph.create_branch("draft")
         self.apply(NEXT, graph=draft, actor="bob")
         self.assertEqual(self.outcome(), ("ann", "+3", None))

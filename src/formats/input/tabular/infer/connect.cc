@@ -295,7 +295,7 @@ class TypeConnector {
     if (!type.is_edge && !type.tables.empty() && type.id_values().has_duplicates()) {
       survey_.warn("duplicate_ids",
                    survey_.context.may_skip_rows
-                       ? "some nodes have the same id; <rejects> loads the first of each"_refs
+                       ? "some nodes have the same id; <rejects> sets such rows aside"_refs
                        : "some nodes have the same id; give each its own",
                    type.file);
     }

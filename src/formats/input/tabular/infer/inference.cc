@@ -98,11 +98,14 @@ void add_stored_types(Survey& survey, const StoredTypes& stored) {
     });
     TypeSurvey& type = found == survey.types.end() ? survey.types.emplace_back() : *found;
     for (const ColumnSurvey& column : type.columns) {
-      if (!type.is_key_fixed && can_be_key(type, column) &&
+      // A load without inference has taken its ids from this column, which may repeat one now.
+      const bool has_given_ids =
+          type.plan == nullptr && column.field.key == "id" && may_hold_ids(column);
+      if (!type.is_key_fixed && (has_given_ids || can_be_key(type, column)) &&
           (column.is_text() || type.key == nullptr) &&
           column.values.count_shared(nodes.ids) > type.id_values().count_shared(nodes.ids) &&
           (type.key == nullptr || !type.key->is_text()) &&
-          (column.is_text() || &column == &type.columns.front()))
+          (has_given_ids || column.is_text() || &column == &type.columns.front()))
         type.key = &column;
     }
     type.has_stored_keys = type.id_values().count_shared(nodes.ids) > 0 || !nodes.space.empty() ||

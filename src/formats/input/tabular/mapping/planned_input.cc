@@ -18,6 +18,7 @@
 #include "formats/input/tabular/mapping/plan_index.h"
 #include "formats/input/tabular/mapping/stored_names.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
+#include "formats/input/tabular/row_ids.h"
 #include "formats/input/tabular/row_mapper.h"
 
 namespace braid::tabular {
@@ -334,6 +335,7 @@ std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& 
                                               const Declaration* plan) {
   const auto match = schema::arguments_of(plan, "match");
   const bool may_be_one = !match.empty() && !plan->is_edge && !options.id_column.empty() &&
+                          options.id_column != kRowIdColumn &&
                           (match.size() > 1 || schema::find_clause(plan, "confirmed") != nullptr);
   if (!may_be_one && options.id_column.find(',') == std::string::npos) return {};
   InputOptions others = options;
@@ -346,7 +348,7 @@ std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& 
   if (!header) return {};
   if (const auto whole = std::ranges::find_if(header->fields, is_whole);
       whole != header->fields.end())
-    return may_be_one ? std::vector{whole->name} : std::vector<std::string>();
+    return may_be_one && !whole->is_index ? std::vector{whole->name} : std::vector<std::string>();
   const HeaderIndex index(header->fields);
   std::vector<std::string> names;
   for (const std::string_view part : split_keys(options.id_column, ',')) {
