@@ -3,6 +3,7 @@
 
 import contextlib
 import json
+import re
 import sqlite3
 import subprocess
 import unittest
@@ -210,6 +211,23 @@ class Settings(SourceCase):
         self.file("firms.csv", FIRMS)
         self.graph.refresh()
         self.assertEqual((self.sources("options"), self.rows()[1][1]), ([(None,)], "Birch"))
+
+    def test_a_hint_of_a_refresh_runs_as_it_is_printed(self):
+        self.load()
+        self.file("firms.csv", FIRMS.replace("Birch", "Beech").replace("name", "title"))
+        error = self.fails(braid.PreconditionFailedError, self.graph.refresh)
+        [fields] = re.findall(r'command\("source set", ([^)]*)\)', error.message)
+        self.graph.command("source set", **dict(re.findall(r'(\w+)="([^"]*)"', fields)))
+        self.graph.refresh()
+        self.assertEqual(self.rows()[1][1], "Beech")
+
+    def test_rows_and_transactions_are_read_with_the_stored_options(self):
+        self.load("id,title,pin\n1,Alder,7\n", rename={"title": "name"}, skip_column="pin")
+        self.graph.load([{"id": 2, "title": "Birch", "pin": 8}], "Firm")
+        with self.graph.transaction() as transaction:
+            self.load("id,title,pin\n3,Cedar,9\n", "more.csv", graph=transaction)
+        self.assertEqual(self.rows("MATCH (f:Firm) RETURN f.name, size(keys(f)) ORDER BY f.id"),
+                         [("Alder", 2), ("Birch", 2), ("Cedar", 2)])
 
     def test_a_source_that_may_lose_rows_has_its_other_doubts(self):
         self.load(firms(range(20)))

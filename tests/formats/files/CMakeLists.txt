@@ -2,7 +2,8 @@
 # The program reads and writes files.
 set(options LABELS process formats MAY_SKIP IMPORTS clients/cli)
 braid_python_tests(files cell_forms csv_input published_text export export_reload graph_files
-  inference input later_loads load mapping table_shapes table_structure written_values ${options})
+  inference input later_loads load mapping stored_options table_shapes table_structure
+  written_values ${options})
 braid_python_test(files.sqlite sqlite_input_test.py ${options})
 braid_python_test(files.xlsx xlsx_input_test.py ${options})
 braid_python_test(files.arrow columnar_input_test.py ARGS Arrow ${options})

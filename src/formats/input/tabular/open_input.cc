@@ -241,11 +241,11 @@ Result<OpenedInput> open_planned_json(Input input, load::Warnings& warnings) {
   return opened;
 }
 
-/// Only the CSV reader compares the stored options with the file, so the others get them as given.
+/// A reader that does not compare a stored option with the file gets it as a given one.
 void adopt_planned(InputFormat format, Input& input) {
   const Reading& planned = input.planned;
   CsvOptions& csv = input.options.csv;
-  if (input.options.values.decimal_mark == 0)
+  if (input.options.values.decimal_mark == 0 && format != InputFormat::kXlsx)
     input.options.values.decimal_mark = planned.decimal_mark;
   if (format == InputFormat::kSqlite && csv.encoding.empty()) csv.encoding = planned.csv.encoding;
   if (format != InputFormat::kXlsx) return;
