@@ -47,6 +47,7 @@ _METHOD_FIELDS = {
 _PHRASES = {"make one with init": "make one with braid.connect() or braid.init()",
             "name the commit that it shows": "review the new commit"}
 _ONLY_ON_THE_COMMAND_LINE = ("accept_clock", "up_to", "query_file")
+_LISTS = ("rename", "reference", "skip_column", "null")
 _PLACEHOLDERS = frozenset({"COLUMN", "FILE", "JSON", "N", "NAME", "NEW", "NUMBER", "OLD", "SECONDS",
                            "TEXT", "TYPE", "TYPE ID"})
 
@@ -103,11 +104,17 @@ def _call(found: _Reference) -> str | None:
     if not is_method and found.name not in _operations():
         return None
     arguments = [] if is_method else [json.dumps(found.name)]
+    lists: dict[str, list[str]] = {}
     for field in map(_Reference._make, found.fields):
+        if not is_method and field.name in _LISTS:
+            value = _literal(_Field(field.name), field.value, found.name)
+            lists.setdefault(field.name, []).append(value)
+            continue
         if (argument := _argument(field, "" if is_method else found.name)) is None:
             return None
         if field.name != "graph":
             arguments.append(argument + "..." * argument.endswith("="))
+    arguments += [f"{name}=[{', '.join(values)}]" for name, values in lists.items()]
     verb = "call " * found.has_words
     return f"{verb}{_METHODS.get(found.name, 'command')}({', '.join(arguments)})"
 

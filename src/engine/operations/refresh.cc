@@ -188,6 +188,7 @@ Status run_refresh(Call& call, const std::vector<InputFile>& files, const LoadOp
     if (!receipt && !(report && receipt.error().code() == ErrorCode::merge_conflicts))
       return hints.reworded(call, receipt.error());
     BRAID_ASSERT(report.has_value());
+    for (Warning& warning : report->merge.warnings) warning = hints.reworded(warning);
     Value::Object head =
         columnar::make_fields({{"outcome", engine::merge_outcome_name(report->merge.outcome)}});
     if (load.dry_run) append_field(head, "dry_run", true);

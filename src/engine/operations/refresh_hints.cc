@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "base/util/quoting.h"
 #include "base/util/references.h"
@@ -36,6 +35,18 @@ std::size_t end_of_reference(std::string_view text, std::size_t begin) {
     if (depth == 0) return end;
   }
   return text.size();
+}
+
+std::size_t end_of_shell_word(std::string_view text, std::size_t at) {
+  for (bool is_quoted = false; at < text.size(); ++at) {
+    if (!is_quoted && std::string_view(" ,;)").find(text[at]) != std::string_view::npos) break;
+    if (text[at] == '\'') {
+      is_quoted = !is_quoted;
+    } else if (text[at] == '\\' && !is_quoted) {
+      ++at;
+    }
+  }
+  return std::min(at, text.size());
 }
 
 const Field* input_field(std::string_view name) {
@@ -111,6 +122,7 @@ std::string RefreshHints::command_for(const Input& input, const std::string& ref
   for (const auto& [each, text] : stored) {
     if (each != name && (each == "table" || each == "type")) others += field_reference(each, text);
   }
+  if (name == "id_column") others += " <infer>"_refs;
   if (name != "mode") others += " <mode refresh>"_refs;
   return fmt::format("\"<@load{}{}{}{} <{}>>\""_refs, graph_,
                      field_reference("data", input.location), branch_, others, own);
@@ -147,6 +159,25 @@ LoadWarning RefreshHints::reworded(LoadWarning warning) const {
   warning.marked = reworded_text(warning.marked, warning.file, /*is_remedy=*/true);
   warning.message = base::plain(warning.marked);
   return warning;
+}
+
+Warning RefreshHints::reworded(const Warning& warning) const {
+  std::string text = warning;
+  for (const Field& field : input_fields()) {
+    const std::string hint = "pass " + field.spelled() + ' ';
+    for (std::size_t at = 0; !inputs_.empty() && (at = text.find(hint, at)) != std::string::npos;) {
+      const std::size_t value = at + hint.size();
+      const std::size_t end = end_of_shell_word(text, value);
+      const std::string command =
+          "run " +
+          base::plain(command_for(input_of(std::string_view(text).substr(0, at), {}),
+                                  fmt::format("{0} {1}|{2} {1}"_refs, field.name,
+                                              text.substr(value, end - value), field.spelled())));
+      text.replace(at, end - at, command);
+      at += command.size();
+    }
+  }
+  return Warning::received(std::move(text));
 }
 
 Error RefreshHints::reworded_error(const Error& error) const {

@@ -21,6 +21,8 @@ class RefreshHints {
              const std::vector<engine::StoredInput>& stored);
 
   LoadWarning reworded(LoadWarning warning) const;
+  /// For the doubts of a proposal, whose text has the spelling of the command line.
+  Warning reworded(const Warning& warning) const;
   /// It also rewords the bad rows of the call.
   Error reworded(Call& call, const Error& error) const;
 

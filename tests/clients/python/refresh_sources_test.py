@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Names and locations decide which source an input replaces, and its rows never do."""
 
+import ast
 import contextlib
 import json
 import re
@@ -213,11 +214,12 @@ class Settings(SourceCase):
         self.assertEqual((self.sources("options"), self.rows()[1][1]), ([(None,)], "Birch"))
 
     def test_a_hint_of_a_refresh_runs_as_it_is_printed(self):
-        self.load()
-        self.file("firms.csv", FIRMS.replace("Birch", "Beech").replace("name", "title"))
-        error = self.fails(braid.PreconditionFailedError, self.graph.refresh)
-        [fields] = re.findall(r'command\("source set", ([^)]*)\)', error.message)
-        self.graph.command("source set", **dict(re.findall(r'(\w+)="([^"]*)"', fields)))
+        self.load("id,name,pin\n1,Alder,7\n2,Birch,8\n", skip_column="pin")
+        self.file("firms.csv", "id,name,pin,name\n1,Alder,7,a\n2,Beech,8,b\n")
+        remedy = self.fails(braid.Error, self.graph.refresh).details["remedy"]
+        [call] = re.findall(r'command\("source set", [^)]*skip_column=[^)]*\)', remedy)
+        words = ast.parse(call.replace("COLUMN", '"4"'), mode="eval").body.keywords
+        self.graph.command("source set", **{each.arg: ast.literal_eval(each.value) for each in words})
         self.graph.refresh()
         self.assertEqual(self.rows()[1][1], "Beech")
 

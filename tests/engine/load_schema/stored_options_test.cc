@@ -18,8 +18,8 @@ TEST(StoredOptions, LoadHadOptionsThenRefreshAndNewSourceNeedNone) {
   const auto load = [&](std::string file, std::string text, InputOptions input, LoadMode mode) {
     LoadOptions options;
     options.mode = mode;
-    return graph.load({LoadSource::from_text(std::move(file), std::move(text)).with(std::move(input))},
-                      options);
+    return graph.load(
+        {LoadSource::from_text(std::move(file), std::move(text)).with(std::move(input))}, options);
   };
   ASSERT_GOOD(load("stock.csv", "slug;n\na;5\n",
                    {.type = "Item", .rename = {{"2", "count"}}, .values = {.decimal_mark = ','}},

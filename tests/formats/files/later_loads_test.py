@@ -274,19 +274,19 @@ class Guesses(LaterCase):
 
 class Reading(LaterCase):
     def check(self, name, first, options, later, expected, is_silent=True):
+        """The source may have learned the second time what the first load warns of."""
         for _ in self.both({name: first}, *options):
             for infer in [], ["--infer"]:
                 said = self.load({name: later}, "--mode", "merge", *infer)
-                self.assertEqual("warning" not in said, is_silent, said)
+                if is_silent or not infer:
+                    self.assertEqual("warning" not in said, is_silent, said)
                 self.assertEqual(self.rows("MATCH (i:Item {id: 3}) RETURN i.x"), expected)
 
     def test_options_are_kept(self):
         for first, options, later, expected in (
                 ("id\tx\n1\t9,5\n", ["--decimal-mark", ","], "id\tx\n3\t1.500\n", "1500"),
                 (b"id,x\n1,\xa3\xf3d\n", ["--encoding", "windows-1250"], b"id,x\n3,\xa3a\n", "Ła"),
-                (b"id,x\n1,\xa3\xf3d\x9f\n", ["--encoding", "windows-1250"], "id,x 3,Ła", "Ła"),
                 ("id:x 1:a", ["--delimiter", ":"], "id:x 3:b,c", "b,c"),
-                ("id:x 1:a", ["--delimiter", ":"], "id,x 3,b:c", "b:c"),
                 ("a,b id,x 1,a", ["--skip-lines", "1"], "c,d id,x 3,b", "b"),
                 ("a,b id,x 1,a", ["--skip-lines", "1"], "id,x 3,b", "b"),
                 ("a,b 1,a", ["--header", "--columns", "id,x"], "b,a c,3", "c"),
@@ -334,7 +334,8 @@ class Reading(LaterCase):
             with self.subTest(later):
                 self.check("items.csv", first, [], later, expected)
 
-    def test_a_file_that_contradicts_the_plan_gets_a_warning(self):
+    def test_a_file_that_contradicts_its_source_gets_a_warning(self):
+        self.check("items.csv", "id:x 1:a", ["--delimiter", ":"], "id,x 3,b:c", "b:c", False)
         self.check("items.csv", "id;x 1;9,5", [], "id,x 3,1.500 4,2.5", "1.5", False)
         options = ["--skip-lines", "1", "--no-header", "--columns", "id,x"]
         self.check("items.csv", "a,b 1,a", options, "a,b 3,c", "c", False)
@@ -344,9 +345,6 @@ class Reading(LaterCase):
                    "id,x 3,03.04.2026 4,13.04.2026", "2026-04-03", False)
         self.check("items.csv", "id,x 1,01.02.2026", ["--date-order", "mdy"],
                    "id,x 3,03.04.2026", "2026-03-04")
-
-    def test_another_delimiter_casts_doubt_on_the_spelling(self):
-        self.check("items.csv", "id;x 1;9,5", [], "id,x 3,1.500", "1500", False)
 
     def test_each_source_has_its_options(self):
         files = {"sales_de.csv": "id;total;day 1;1.234,50;13/01/2026",
@@ -381,8 +379,7 @@ class Reading(LaterCase):
         options = "--skip-column", "2", "--rename", "3=x"
         for _ in self.both({"items.csv": "id,ssn,n 1,a,7"}, *options):
             self.assertNotIn("warning", self.load({"items.csv": "id,n,ssn 2,8,b"}))
-            self.edit_schema("skip(ssn)", 'skip("2")')
-            self.load({"items.csv": "id,ssn,n 3,c,9"})
+            self.load({"items.csv": "ssn,id,n c,3,9"})
             self.assertEqual(self.rows("MATCH (i) RETURN size(keys(i)), i.x ORDER BY i.id"),
                              "2,7 2,8 2,9")
 

@@ -72,7 +72,7 @@ class OneCopy(SourceCase):
         self.run_braid("init", "g", "--schemaless")
         self.load(GERMAN, "--branch", "new", "--from", "main")
         self.run_braid("merge", "g", "new")
-        self.run_braid("branch", "delete", "g", "new")
+        self.run_braid("branch", "delete", "g", "new", "--yes")
         self.load({"items_2.csv": "id;x 2;1.500"})
         self.run_braid("source", "set", "g", "items", "--decimal-mark", ".")
         self.run_braid("revert", "g", "main")
@@ -241,6 +241,14 @@ class Hints(SourceCase):
         self.run_braid("branch", "protect", "g", "main")
         self.follow(self.refresh({"items.csv": "id,x,y 1,1.759,2"}, fails=True), "--decimal-mark")
         self.assertIn("refresh-", self.run_braid("request", "list", "g"))
+
+    def test_the_doubt_of_a_proposal_names_a_load(self):
+        self.init({"items.csv": "id,x 1,a 2,b"}, "--schemaless")
+        self.run_braid("branch", "protect", "g", "main")
+        self.write({"items.csv": "id,it's 1,c 2,b"})
+        self.follow(self.run_braid("refresh", "g") + self.said, "--rename")
+        branch = re.search(r"refresh-\w+", self.run_braid("request", "list", "g"))[0]
+        self.assertIn('"x":"c"', self.run_braid("export", "g", "--branch", branch))
 
     def test_a_load_with_options_is_told_another_option(self):
         self.init(GERMAN)

@@ -19,15 +19,15 @@ class StoredOptions(IdentityCase):
         self.serve("--identities", "identities.yaml", "--policy",
                    self.write_file("policy.yaml", policy(Doc="row.owner = $actor")))
 
-    def call(self, actor, path, /, **fields):
+    def answer(self, actor, path, /, **fields):
         response = self.server.request(*self.command(path, **fields).with_token(actor))
         return response.status, response.body.decode()
 
     def load(self, actor, text, **fields):
-        return self.call(actor, "load", type="Doc", data=[text], **fields)
+        return self.answer(actor, "load", type="Doc", data=[text], **fields)
 
     def values(self):
-        answer = self.call("admin", "query", query="MATCH (d:Doc) RETURN d.x AS x ORDER BY d.id")
+        answer = self.answer("admin", "query", query="MATCH (d:Doc) RETURN d.x AS x ORDER BY d.id")
         return [row["x"] for row in json.loads(answer[1])["rows"]]
 
     def test_a_restricted_actor_gets_the_options_and_learns_no_source(self):

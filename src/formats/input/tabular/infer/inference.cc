@@ -294,8 +294,8 @@ Status decide(Survey& survey, const StoredTypes& stored) {
 void keep_settled_warnings(Survey& survey) {
   std::erase_if(survey.input_warnings, [&](const load::Warning& warning) {
     const bool is_settled =
-        is_one_of(warning.kind.row().code,
-                  {"header", "no_header", "skipped_table", "missing_column", "absent_reference"});
+        is_one_of(warning.kind.row().code, {"header", "no_header", "delimiter", "skipped_table",
+                                            "missing_column", "absent_reference"});
     if (is_settled) survey.warnings.push_back(warning);
     return is_settled;
   });
