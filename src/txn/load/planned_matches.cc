@@ -499,7 +499,7 @@ class RowMatcher {
                  ErrorCode::type_error,
                  "a row cannot be matched, because the day or the month of its date may come first")
           .with("file", type.file)
-          .with("remedy", "write the dates as YYYY-MM-DD, or add date_order to the plan");
+          .with("remedy", "write the dates as YYYY-MM-DD, or pass <date_order>"_refs);
     }
     return Unit{};
   }
