@@ -142,7 +142,10 @@ Status ShapeReader::read_typed(table::RowNumber row) {
 }
 
 Status ShapeReader::add_part(const std::string& path, const Value& value) {
-  BRAID_ASSIGN(const ValueShape shape, shape_of(value));
+  BRAID_ASSIGN(ValueShape shape, shape_of(value));
+  // Here every datetime in UTC has one kind, whatever its precision.
+  if (shape.kind == ValueKind::kFineZonedDateTime && value.as<std::string>()->ends_with('Z'))
+    shape.kind = ValueKind::kDateTime;
   properties_.emplace_back(*paths_.insert(path).first, shape);
   const auto after = [&path](std::string_view step) {
     base::ByteWriter out;

@@ -31,7 +31,7 @@ COLUMNS = {
     "at": ("2026-01-31T10:00:00Z", "2026-05-01T10:00:00+02:00",
            dt.datetime(2026, 5, 1, 10, tzinfo=OSLO)),
     "fine": ("2026-01-31T10:00:00Z", "2026-05-01T10:00:00.123456",
-             dt.datetime(2026, 5, 1, 10, 0, 0, 123000, tzinfo=dt.UTC)),
+             dt.datetime(2026, 5, 1, 10, 0, 0, 123456, tzinfo=dt.UTC)),
     "count": ("7", "12", 12),
     "half": ("7", "2.5", 2.5),
     "word": ("7", "many", "many"),
@@ -60,7 +60,7 @@ WAYS = {
     "SET =": NEW + "SET n = p {.*, id: k}",
     "dynamic property": NEW + "FOREACH (name IN keys(p) | SET n[name] = p[name])",
     "label in SET": "CREATE (n {id: k}) SET n += p, n:Order",
-    "later label": f"CREATE (n:Draft {ROW}) SET n:Order",
+    "later label": f"CREATE (n:Draft {ROW}) SET n:Order REMOVE n:Draft",
     "copy": f"CREATE (d:Draft {ROW}) CREATE (n:Order) SET n = d DELETE d",
     "create.node": f"CALL apoc.create.node(['Order'], {ROW}) YIELD node FINISH",
     "setProperties": NEW + "CALL apoc.create.setProperties(n, keys(p), [x IN keys(p) | p[x]]) "
@@ -69,7 +69,7 @@ WAYS = {
                  "FINISH",
     "merge.node": f"UNWIND [1, 2] AS i CALL apoc.merge.node(['Order'], {ROW}) YIELD node FINISH",
     "mergeNodes": NEW + f"CREATE (d:Draft {{{ENTRIES}}}) WITH n, d "
-                        "CALL apoc.refactor.mergeNodes([n, d]) YIELD node FINISH",
+                        "CALL apoc.refactor.mergeNodes([n, d]) YIELD node REMOVE node:Draft",
     "doIt": f"CALL apoc.cypher.doIt('MERGE (:Order {ROW}) MERGE (:Order {ROW})', {{k: k, p: p}}) "
             "YIELD value FINISH",
     "edge": ENDS + f"CREATE (a)-[:Follows {{k: k, {ENTRIES}}}]->(a)",
@@ -95,7 +95,7 @@ class OrdersCase(FolderCase):
     def load(self, label, text, suffix=".csv", **options):
         path = self.folder / (label + suffix)
         path.write_text(text)
-        self.graph.load(path, label, **options)
+        self.graph.load(path, label, **{"infer": True} | options)
 
     def set(self, change, **params):
         self.graph.execute("MATCH (o:Order {id: 1}) SET " + change, params)
@@ -180,6 +180,10 @@ class LoadedColumn(OrdersCase):
             self.set(f"o.{name} = toString($v)", v=value)
             self.assertEqual(self.stored(name), [repr(value)])
 
+    def test_text_that_a_load_would_have_to_guess_is_refused(self):
+        for name, value in [("price", "1,200"), ("day", "01.02.2026")]:
+            self.fails(braid.TypeCheckError, self.set, f"o.{name} = $v", v=value)
+
     def test_a_conversion_states_the_type_of_its_own_value_only(self):
         for text in ["SET o.day = toString(d), o.spelled = d",
                      "WITH o, d, toString(d) AS t SET o += {day: t, spelled: d}",
@@ -227,8 +231,10 @@ class LoadedColumn(OrdersCase):
         self.graph.execute(text % "date('2026-05-01')")
         self.assertEqual(self.stored("count", "(o:Order:Note)"), ["3"])
 
-    def test_a_later_item_reads_the_converted_value(self):
-        self.set("o.day = '2026-05-01', o.month = o.day.month, o.days = o.days + '2026-05-01'")
+    def test_a_later_row_reads_the_converted_value(self):
+        self.graph.execute("MATCH (o:Order {id: 1}) UNWIND ['2026-05-01', '2026-06-01'] AS d "
+                           "SET o.month = o.day.month, o.day = d")
+        self.set("o.days = o.days + '2026-05-01'")
         self.assertEqual(self.stored("month") + self.stored("days"),
                          ["5", repr([dt.date(2026, 1, 31), MAY])])
 
@@ -259,7 +265,7 @@ class LoadedColumn(OrdersCase):
     def test_load_csv_and_batches_convert_their_fields(self):
         (self.folder / "more.csv").write_text("id,day\n2,2026-05-01\n3,2026-05-01\n3,2026-05-01\n")
         self.graph.close()
-        self.cli("mutate", "g", "--import-dir", self.folder, "-e",
+        self.cli("mutate", "g", "-e",
                  "LOAD CSV WITH HEADERS FROM 'file:///more.csv' AS row CALL (row) { "
                  "MERGE (o:Order {id: row.id}) SET o.day = row.day } IN TRANSACTIONS OF 2 ROWS")
         self.graph = self.enterContext(braid.open(self.path))
@@ -317,6 +323,16 @@ class OtherProperty(FolderCase):
         self.assertEqual(
             self.graph.query("MATCH (v:Visit) WHERE v.due IS :: DATE NOT NULL RETURN count(*)")
             .scalar(), 2)
+
+    def test_a_time_may_lack_its_zone_only_if_all_stored_times_are_in_utc(self):
+        create = "CREATE (:Visit {n: 0, at: %s})"
+        arguments = {"query": create % "$t", "params": {"t": "2026-05-01T10:00"}}
+        self.graph.execute(create % "datetime('2026-01-31T10:00:00.123456Z')")
+        self.graph.command("mutate", **arguments)
+        self.assertIn(dt.datetime(2026, 5, 1, 10, tzinfo=dt.UTC),
+                      self.graph.query("MATCH (v:Visit {n: 0}) RETURN v.at").column())
+        self.graph.execute(create % "datetime('2026-01-31T10:00:00.123456+01:00')")
+        self.fails(braid.TypeCheckError, self.graph.command, "mutate", **arguments)
 
     def test_hidden_rows_do_not_count(self):
         self.graph.execute("CREATE (:Visit {secret: true, day: 'unknown', due: date('2026-01-31'), "

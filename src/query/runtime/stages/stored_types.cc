@@ -152,6 +152,26 @@ bool is_left_by(const Datum& value, const Value& witness, columnar::Restoring ho
   return restored && *restored == *plain;
 }
 
+Result<index::RowCensus::Pointer> census_of(ReadContext& context, bool is_edge,
+                                            std::string_view label,
+                                            std::optional<std::string_view> inside) {
+  const table::Image& image = context.source.image;
+  const TableId table =
+      is_edge ? image.schema().edge_types().front().id : image.schema().node_types().front().id;
+  return derived_views(context).get<index::RowCensus>(
+      exec::DerivedViews::row_census(image, table, label, inside));
+}
+
+/// The model from a census that reads the values, and not only their shapes.
+Result<Value> model_of_values(ReadContext& context, const StoredTypes::Property& property) {
+  KindTree tree;
+  for (const std::string& label : property.labels) {
+    BRAID_ASSIGN(const auto census, census_of(context, property.is_edge, label, property.name));
+    for (const auto& [labels, group] : census->groups) tree.add_paths(group);
+  }
+  return tree.model();
+}
+
 }  // namespace
 
 bool may_have_lost_type(const Datum& value, columnar::Notation notation, bool is_replacing) {
@@ -201,26 +221,15 @@ Result<std::optional<Value>> StoredTypes::find_witness(const Property& property)
 }
 
 Result<Value> StoredTypes::common_model(const Property& property) {
-  const table::Image& image = context_.source.image;
-  const TableId table = property.is_edge ? image.schema().edge_types().front().id
-                                         : image.schema().node_types().front().id;
-  const exec::DerivedViews views = derived_views(context_);
   KindTree tree;
   for (const std::string& label : property.labels) {
-    BRAID_ASSIGN(const auto census,
-                 views.get<index::RowCensus>(exec::DerivedViews::row_census(image, table, label)));
+    BRAID_ASSIGN(const auto census, census_of(context_, property.is_edge, label, {}));
     for (const auto& [labels, group] : census->groups) {
       const auto shapes = group.properties.find(property.name);
       if (shapes != group.properties.end()) tree.add(shapes->second);
     }
   }
-  if (!tree.is_nested()) return tree.model();
-  for (const std::string& label : property.labels) {
-    const auto key = exec::DerivedViews::row_census(image, table, label, property.name);
-    BRAID_ASSIGN(const auto census, views.get<index::RowCensus>(key));
-    for (const auto& [labels, group] : census->groups) tree.add_paths(group);
-  }
-  return tree.model();
+  return tree.is_nested() ? model_of_values(context_, property) : tree.model();
 }
 
 Result<Value> StoredTypes::model_for(const Property& property, const Datum& value,
@@ -233,9 +242,15 @@ Result<Value> StoredTypes::model_for(const Property& property, const Datum& valu
     known = known_.emplace(property, Known{std::move(witness)}).first;
   }
   auto& [witness, model] = known->second;
-  if (model) return *model;
-  if (!witness || is_left_by(value, *witness, how)) return Value();
-  BRAID_ASSIGN(model, common_model(property));
+  if (!model) {
+    if (!witness || is_left_by(value, *witness, how)) return Value();
+    BRAID_ASSIGN(model, common_model(property));
+  }
+  // Text may lack its zone if all values are in UTC, which the shape of a fine datetime omits.
+  if (model->tag() == Value::Tag::kZonedDateTime && value.is(Type::string) &&
+      !columnar::restore_type(std::string(value.text()), *model, how)) {
+    BRAID_ASSIGN(model, model_of_values(context_, property));
+  }
   return *model;
 }
 

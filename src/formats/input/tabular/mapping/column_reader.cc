@@ -99,6 +99,12 @@ class SingleColumn final : public Chunk {
     };
     load::Warnings notes;
     BRAID_TRY(map_schemaless_rows(schema_, table_, *this, {take, refuse}, notes));
+    // A load notes these guesses, and takes an option that settles them. A statement has neither.
+    if (out && notes.has("decimal_mark", columns_.front().name))
+      return Error(ErrorCode::type_error, "the number is ambiguous: its decimal mark is unknown");
+    if (out && notes.has("date_order", columns_.front().name))
+      return Error(ErrorCode::type_error,
+                   "the date is ambiguous: the day or the month may come first");
     return out;
   }
 
