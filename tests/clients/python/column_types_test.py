@@ -101,7 +101,7 @@ class OrdersCase(FolderCase):
         self.graph.execute("MATCH (o:Order {id: 1}) SET " + change, params)
 
     def stored(self, name, pattern="(o:Order {id: 1})"):
-        return [repr(each) for each in self.graph.query(f"MATCH {pattern} RETURN o.{name}").column()]
+        return list(map(repr, self.graph.query(f"MATCH {pattern} RETURN o.{name}").column()))
 
 
 class EveryWay(OrdersCase):
@@ -147,7 +147,8 @@ class EveryWay(OrdersCase):
         self.write("command", lambda text, params: self.cli(
             "mutate", "g", "-e", text, "--params", json.dumps(params)))
         calls = [{"jsonrpc": "2.0", "id": number, "method": "tools/call",
-                  "params": {"name": "mutate", "arguments": {"query": text, "params": {"p": GIVEN}}}}
+                  "params": {"name": "mutate",
+                             "arguments": {"query": text, "params": {"p": GIVEN}}}}
                  for number, text in enumerate(self.statements("MCP"))]
         subprocess.run([BRAID, "mcp", self.path], text=True, check=True, capture_output=True,
                        input="".join(json.dumps(call) + "\n" for call in calls), timeout=TIMEOUT)
@@ -347,8 +348,8 @@ class OtherProperty(FolderCase):
         self.graph = self.enterContext(braid.open(server.url + "/graphs/g", token=token))
         self.assertEqual(self.stores(), [True, True])
         done = self.graph.command("mutate", params={"d": "2026-05-01"},
-                                  query="CREATE (v:Visit {due: $d}) RETURN v.due IS :: DATE AS date")
-        self.assertEqual(done["rows"], [{"date": False}])
+                                  query="CREATE (v:Visit {due: $d}) RETURN v.due IS :: DATE AS v")
+        self.assertEqual(done["rows"], [{"v": False}])
 
 
 if __name__ == "__main__":

@@ -269,7 +269,8 @@ class Loaded(Case):
         self.assertEqual(self.ids("o.day IS :: DATE"), [1, 2, 3, 4])
 
     def test_an_equality_also_finds_a_row_that_holds_the_text(self):
-        self.graph.mutate("CREATE (:Order {id: 3, day: '2026-01-31'}), (:Note {day: 'soon'})")
+        self.graph.mutate("CREATE (:Order {id: 3, day: toString('2026-01-31')}), "
+                          "(:Note {day: 'soon'})")
         self.assertEqual(self.ids("o.day = '2026-01-31'"), [2, 3])
         self.assertEqual(len(self.graph.query("MATCH (n {day: 'soon'}) RETURN n")), 1)
 
