@@ -9,6 +9,7 @@
 #include "base/util/error_reason.h"
 #include "base/util/quoting.h"
 #include "base/util/references.h"
+#include "base/util/warnings.h"
 #include "braid/review.h"
 #include "engine/operations/common_fields.h"
 #include "formats/input/tabular/stored_options.h"
@@ -162,7 +163,8 @@ LoadWarning RefreshHints::reworded(LoadWarning warning) const {
 }
 
 Warning RefreshHints::reworded(const Warning& warning) const {
-  std::string text = warning;
+  if (warning.code() != "doubtful_version") return warning;
+  std::string text(warning.message());
   for (const Field& field : input_fields()) {
     const std::string hint = "pass " + field.spelled() + ' ';
     for (std::size_t at = 0; !inputs_.empty() && (at = text.find(hint, at)) != std::string::npos;) {
@@ -177,7 +179,7 @@ Warning RefreshHints::reworded(const Warning& warning) const {
       at += command.size();
     }
   }
-  return Warning::received(std::move(text));
+  return base::note("doubtful_version", text);
 }
 
 Error RefreshHints::reworded_error(const Error& error) const {

@@ -219,7 +219,8 @@ class Settings(SourceCase):
         remedy = self.fails(braid.Error, self.graph.refresh).details["remedy"]
         [call] = re.findall(r'command\("source set", [^)]*skip_column=[^)]*\)', remedy)
         words = ast.parse(call.replace("COLUMN", '"4"'), mode="eval").body.keywords
-        self.graph.command("source set", **{each.arg: ast.literal_eval(each.value) for each in words})
+        fields = {each.arg: ast.literal_eval(each.value) for each in words}
+        self.graph.command("source set", **fields)
         self.graph.refresh()
         self.assertEqual(self.rows()[1][1], "Beech")
 

@@ -30,12 +30,15 @@ def table(rows, **dialect):
 
 class CsvCase(GraphCase):
     def load_files(self, files, options="", status=0, kind="--type Person"):
-        """Replaces the people, and returns the messages."""
+        """Replaces the people, and returns the messages. No later load gets the same options."""
         for name, data in files.items():
             (self.folder / name).write_bytes(data if isinstance(data, bytes) else data.encode())
         paths = " ".join(f"--data {name}" for name in files)
         done = self.start(f"load --mode overwrite --yes {kind} {options} {paths}")
         self.assertEqual(done.returncode, status, done.stderr)
+        for source in self.json("source list")["rows"] if status == 0 else []:
+            if source["options"]:
+                self.braid("source drop", source["name"])
         return done.stderr.decode()
 
     def load_csv(self, data, options="", status=0):
