@@ -383,7 +383,7 @@ class ReferenceEdges {
     const RowFields* const earlier = stored ? &before : nullptr;
     const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
     for (PlannedReference& each : references_) {
-      if (each.owner != &kind) continue;
+      if (each.owner != &kind || (each.has_exported_edges && !stored)) continue;
       const bool merges = stored && load_.mode == table::WriteMode::merge;
       if (merges && std::ranges::all_of(each.column.key, is_absent)) {
         if (concerns_stored(each))

@@ -264,7 +264,7 @@ class TypedStatements(Statements):
                 ("gq", "query move() { update Order set { customer_id: 2 } where id = 7 }"),
                 ("graphql", "mutation { updateOrder(where: {id: {eq: 7}}, set: {customer_id: 1}) "
                             "{ id } }")):
-            self.assertEqual(len(self.notes(self.graph.execute, text, language=language)), 1, text)
+            self.assertEqual(len(self.notes(self.graph.execute, text, lang=language)), 1, text)
 
 
 class TypedLoads(Loads):
