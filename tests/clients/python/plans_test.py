@@ -60,7 +60,7 @@ class PlanCase(BranchesCase):
 class LaterLoads(PlanCase):
     def test_a_key_moves_its_edge_and_finds_a_late_node(self):
         for _ in self.graphs(SHOP):
-            self.load({"orders": "ID,Customer-Id 13,3 14,1"})
+            self.load({"orders": "ID,CustomerId 13,3 14,1"})
             self.assertIn('no HasCustomer edge, because there is no node "3"', self.said)
             self.load({"customers": "id,name 3,Cat 11,Dan"})
             receipt = self.load({"orders": "id,customer_id 11,11 12, 14,1"}, mode="merge")
