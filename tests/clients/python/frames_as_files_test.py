@@ -215,7 +215,7 @@ class LaterTables(FolderCase):
         def rows(day):
             return [{"p": {"id": "a", "day": dt.date(2026, 1, day), "secret": 1}}]
 
-        query = "MATCH (n:Row) RETURN [n.day.day, n.p.secret]"
+        query = "MATCH (n:Row) RETURN [n.day.day, properties(n).p.secret]"
         for form in list, pd.DataFrame, pl.DataFrame:
             for skipped in "p", "p.secret":
                 with self.subTest(form, skipped=skipped), braid.connect() as graph:

@@ -289,6 +289,17 @@ class NestedJson(later_loads_test.LaterCase):
         self.load(files, "--json-rows", "page.new")
         self.assertEqual(self.rows("MATCH (n) RETURN n.id ORDER BY n.id"), "1 3")
 
+    def test_the_tables_of_one_object_are_refreshed(self):
+        def shop(*users):
+            return {"shop.json": document({"users": [{"id": each} for each in users],
+                                           "posts": [{"id": 9}]})}
+
+        for _ in self.both(shop(1)):
+            self.write(shop(1, 2))
+            self.run_braid("refresh", "g")
+            self.load({"shop.json": document({"users": [{"id": 3}], "posts": []})})
+            self.assertEqual(self.rows("MATCH (n:User) RETURN n.id ORDER BY n.id"), "1 2 3")
+
     def test_a_record_with_a_list_stays_a_row(self):
         lines = [{"n": 1}, {"n": 2}]
         for name, record, *options in [
@@ -304,6 +315,12 @@ class NestedJson(later_loads_test.LaterCase):
             self.write({"orders.json": document(record)})
             self.run_braid("refresh", "g")
             self.assertEqual(self.rows("MATCH (n) RETURN size(n.lines)"), "2")
+        self.new_folder()
+        self.run_braid("init", "g", "--schemaless")
+        self.load({"orders.json": document([record])}, "--type", "Order")  # it gets no plan
+        self.write({"orders.json": document(record | {"total": 8})})
+        self.run_braid("refresh", "g")
+        self.assertEqual(self.rows("MATCH (n) RETURN n.total"), "8")
 
 
 class IncompleteTables(later_loads_test.LaterCase):

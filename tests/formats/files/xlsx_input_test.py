@@ -101,6 +101,7 @@ class Xlsx(TableSetCase):
         self.write(["k", "price", "day"], ["A", "9.50", "31/01/2024"], ["Total", "100.00"])
         self.assertEqual(self.warnings_of("a.xlsx"), [("total_row", "")])
         self.assert_stored("price,day", [(9.5, "2024-01-31"), (100.0, None)])
+        self.create_schemaless()
         self.write(["a", "b"])
         self.assertEqual(self.warnings_of("a.xlsx"), [("header", "")])
         self.write(["a", "b"], ["c", "d"], ["a", "b"])

@@ -111,7 +111,7 @@ Value without_member(const Value& value, std::span<const std::size_t> steps) {
 struct Path {
   std::string name;
   bool is_skipped = false;
-  /// Only the plan names it.
+  /// Only the plan or a stored option names it.
   bool is_planned = false;
   /// The match key of the property that it fills. Empty if it is skipped.
   std::string property = {};
@@ -301,14 +301,31 @@ void add_list(const std::string& names, std::set<std::string>& out) {
   for (const std::string_view name : split_keys(names, ',')) out.emplace(name);
 }
 
-NamedColumns named_by_options(const InputOptions& options) {
-  NamedColumns named{.loaded = {options.from_column, options.to_column},
-                     .skipped = {options.skip.begin(), options.skip.end()}};
+void add_given(const InputOptions& options, NamedColumns& named) {
+  named.loaded.insert({options.from_column, options.to_column});
+  named.skipped.insert(options.skip.begin(), options.skip.end());
   add_list(options.id_column, named.loaded);
   for (const auto& [columns, type] : options.references) add_list(columns, named.loaded);
   for (const auto& [column, property] : options.rename) named.loaded.insert(column);
   named.loaded.erase("");
-  return named;
+}
+
+/// The options with which the source of the input, or else those of its type, were read.
+InputOptions stored_options_of(const Input& input) {
+  InputOptions options;
+  if (input.plans == nullptr) return options;
+  const StoredReading stored = input.plans->stored_for(input.name, input.options);
+  // A typed graph has the key `properties.id` only as the property `properties_id`.
+  const KnownSources* const sources = input.plans->sources.get();
+  for (std::size_t i = 0; sources != nullptr && i < sources->all.size(); ++i) {
+    const KnownSource& source = sources->all[i];
+    if (source.types.contains(stored.table.type) && options.id_column.empty())
+      options.id_column = option_in(source.options.head, "id_column");
+  }
+  for (const Option& each : other_options(stored.head.value_or(OptionList())))
+    apply_option(each, options);
+  for (const Option& each : stored.table.options) apply_option(each, options);
+  return options;
 }
 
 /// The declarations that describe the input.
@@ -325,8 +342,7 @@ std::vector<const schema::NamedDeclaration*> plans_of(const Input& input) {
 void add_planned(const schema::NamedDeclaration& plan, const schema::Schema& graph,
                  NamedColumns& named) {
   for (const auto& [word, arguments] : plan.clauses) {
-    if (word == "skip") named.skipped.insert(arguments[0]);
-    if (is_one_of(word, {"rename", "column", "from", "to"})) named.loaded.insert(arguments[0]);
+    if (is_one_of(word, {"column", "from", "to"})) named.loaded.insert(arguments[0]);
     if (is_one_of(word, {"key", "match"})) named.loaded.insert(arguments.begin(), arguments.end());
     if (word == "reference") named.loaded.insert(arguments.begin() + 2, arguments.end());
   }
@@ -340,21 +356,21 @@ void add_planned(const schema::NamedDeclaration& plan, const schema::Schema& gra
 }
 
 std::vector<Path> paths_of(const Input& input) {
-  const NamedColumns given = named_by_options(input.options);
-  NamedColumns all = given;
-  const auto plans = plans_of(input);
-  for (const schema::NamedDeclaration* plan : plans) add_planned(*plan, *input.plans->graph, all);
+  NamedColumns all = NamedColumns::of(input);
   all.loaded.insert(all.skipped.begin(), all.skipped.end());
+  std::erase_if(all.loaded, [](const auto& name) { return name.find('.') == std::string::npos; });
+  if (all.loaded.empty()) return {};
+  NamedColumns given;
+  add_given(input.options, given);
+  const InputOptions stored = stored_options_of(input);
   std::vector<Path> paths;
   for (const std::string& name : all.loaded) {
-    if (name.find('.') == std::string::npos) continue;
     Path& path = paths.emplace_back(Path{name, all.skipped.contains(name)});
     path.is_planned = !given.loaded.contains(name) && !given.skipped.contains(name);
     if (path.is_skipped) continue;
     path.property = match_key(name);
-    for (const schema::NamedDeclaration* plan : plans) {
-      if (const schema::LoadClause* const rename = schema::find_clause(plan, "rename", name))
-        path.property = match_key(rename->arguments[1].substr(0, rename->arguments[1].find(':')));
+    for (const auto& [column, target] : stored.rename) {
+      if (column == name) path.property = match_key(target.substr(0, target.find(':')));
     }
   }
   return paths;
@@ -364,7 +380,9 @@ std::vector<Path> paths_of(const Input& input) {
 }  // namespace nested
 
 NamedColumns NamedColumns::of(const Input& input) {
-  NamedColumns named = nested::named_by_options(input.options);
+  NamedColumns named;
+  nested::add_given(input.options, named);
+  nested::add_given(nested::stored_options_of(input), named);
   for (const schema::NamedDeclaration* plan : nested::plans_of(input))
     nested::add_planned(*plan, *input.plans->graph, named);
   return named;

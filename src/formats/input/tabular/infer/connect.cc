@@ -309,7 +309,7 @@ class TypeConnector {
                  &column != type.key && !can_be_key(type, column)) {
         survey_.warn(
             "not_a_key",
-            column.values.has_duplicates()
+            column.values.has_duplicates() && !can_be_target(type, column)
                 ? "the column is not the key, because some of its values repeat"
                 : "the column is not the key, because some of its values are missing, or are "
                   "neither text nor integers",

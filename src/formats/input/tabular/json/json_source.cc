@@ -20,6 +20,7 @@
 #include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/nested_members.h"
 
 namespace braid::tabular {
@@ -224,6 +225,24 @@ std::unique_ptr<TableSet> tables_of_object(const std::shared_ptr<const env::Spoo
   return std::make_unique<JsonTables>(input, text, members.tables);
 }
 
+/// The arrays of the object, if the graph has a type for one of them and none for the file. An
+/// array without elements counts only if it has a type.
+std::vector<std::string> known_tables(const graph::ObjectMembers& members, const Input& input) {
+  const InputPlan* const plan = input.plans;
+  if (plan == nullptr || !input.options.type.empty() || !input.options.table.empty() ||
+      plan->knows(input.name))
+    return {};
+  const auto has_type = [&](const std::string& name) {
+    return plan->knows(input.name + '/' + name);
+  };
+  std::vector<std::string> names = members.tables;
+  for (const std::string& name : members.empty_arrays) {
+    if (std::ranges::count(members.others, name) > 0 && has_type(name)) names.push_back(name);
+  }
+  if (names.size() < 2 || std::ranges::none_of(names, has_type)) names.clear();
+  return names;
+}
+
 /// Opens a text that may be one object with arrays. Returns neither a table nor tables if that
 /// object is a row, and then sets `remedy` if it has arrays of objects.
 Result<OpenedInput> open_json_object(Input& input, bool may_be_graph, bool is_apoc,
@@ -235,7 +254,11 @@ Result<OpenedInput> open_json_object(Input& input, bool may_be_graph, bool is_ap
     if (opened.tables != nullptr) return opened;
   }
   BRAID_ASSIGN(const graph::ObjectMembers members, graph::members_of_object(text, input));
-  if (wants_json_tables(input)) opened.tables = tables_of_object(text, members, input, warnings);
+  if (const auto names = known_tables(members, input); !names.empty() && !is_apoc) {
+    opened.tables = std::make_unique<JsonTables>(input, text, names);
+  } else if (wants_json_tables(input)) {
+    opened.tables = tables_of_object(text, members, input, warnings);
+  }
   if (opened.tables != nullptr || is_apoc) return opened;
   input.bytes = graph::counted_bytes_of_spool(text, input);
   BRAID_ASSIGN(input.options.json_rows, find_wrapped_rows(members, input, warnings));

@@ -10,6 +10,7 @@
 #include "base/util/quoting.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/stored_names.h"
 #include "formats/input/tabular/nested_members.h"
 #include "formats/input/tabular/value_rows.h"
 
@@ -36,6 +37,15 @@ bool has_identity(const graph::ObjectMembers& object, std::string_view array) {
     const std::string_view owner = path.substr(0, path.rfind('.') + 1);
     return array.starts_with(owner) && is_identity(path.substr(owner.size()));
   });
+}
+
+/// Whether the last version of the input's source had the members of the object as its columns.
+bool was_row(const graph::ObjectMembers& object, const Input& input) {
+  Columns columns;
+  for (const auto* names : {&object.tables, &object.others}) {
+    for (const std::string& name : *names) columns.push_back({.name = name});
+  }
+  return input.planned.stored.header == header_hash(columns);
 }
 
 /// The match keys of the columns that the options, the plan and the type of the input have.
@@ -75,7 +85,8 @@ Result<std::string> find_wrapped_rows(const graph::ObjectMembers& object, const 
   const bool is_geojson = object.type == "\"FeatureCollection\"" &&
                           std::ranges::count(arrays, std::string_view("features")) > 0;
   if (is_geojson) arrays = {"features"};
-  if (arrays.empty() || !may_wrap_rows(input)) return std::string();
+  if (arrays.empty() || !may_wrap_rows(input) || wrapped::was_row(object, input))
+    return std::string();
 
   // What is expected of a row tells which of the two is one. So a graph keeps its first reading.
   const std::set<std::string> expected = wrapped::expected_keys(input);
@@ -101,7 +112,7 @@ Result<std::string> find_wrapped_rows(const graph::ObjectMembers& object, const 
     if (expected.empty()) std::erase_if(arrays, std::not_fn(names_rows));
     if (arrays.empty()) return std::string();
     arrays.resize(1);
-  } else if (!is_geojson && inner == 0 && input.plans != nullptr && !expected.empty()) {
+  } else if (!is_geojson && inner == 0 && !expected.empty()) {
     // The rows may be missing, and the array may hold errors.
     arrays.insert(arrays.end(), object.empty_arrays.begin(), object.empty_arrays.end());
   }

@@ -2,6 +2,7 @@
 #include "formats/input/tabular/xlsx/sheet_column.h"
 
 #include <cmath>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -87,9 +88,15 @@ Status detect_text_spelling(const NextSheetRow& next, const SheetInput& in, Colu
     }
   }
   Columns spelled = columns;
+  // A stored option yields to the rows.
+  const Reading& planned = in.input.planned;
+  const std::optional<InputOrigin>& origin = in.input.options.origin;
+  const bool has_stored_mark = planned.decimal_mark != 0 && origin &&
+                               !has_option(origin->options, "decimal_mark") &&
+                               !has_option(planned.stored.confirmed, "decimal_mark");
   for (Column& column : spelled) {
-    if (in.input.planned.date_order != DateOrder::kDetect)
-      column.values.date_order = DateOrder::kDetect;  // it yields to the rows
+    if (has_stored_mark) column.values.decimal_mark = 0;
+    if (planned.date_order != DateOrder::kDetect) column.values.date_order = DateOrder::kDetect;
   }
   Input sheet = in.input;
   sheet.name = in.source_name;
