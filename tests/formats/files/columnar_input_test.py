@@ -127,7 +127,8 @@ class BothFormats:
         self.write(pa.table({"p": [{"k": 1, "day": DAY, "secret": "s", "n": 5}]}), self.path)
         names = "--rename p.k=k --rename p.day=day --skip-column"
         self.assertEqual(self.loaded("day: Date?", "p: Json?", options=f"{names} p.secret"),
-                         [{"k": 1, "day": "1969-07-20", "p": {"k": 1, "day": "1969-07-20", "n": 5}}])
+                         [{"k": 1, "day": "1969-07-20",
+                           "p": {"k": 1, "day": "1969-07-20", "n": 5}}])
         self.assertEqual(self.loaded("day: Date?", options=f"{names} p"),
                          [{"k": 1, "day": "1969-07-20"}])
 

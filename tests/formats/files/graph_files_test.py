@@ -327,15 +327,18 @@ class NodeLink(GraphFileCase):
         self.assertCountEqual(self.types, ["Tank", "Pump"])
         self.read(document, "--table pumps")
         self.assertEqual(self.nodes, {"b": {"id": "b"}})
-        for row, schema in ((document, "schemaless"), (document | {"id": 1}, None)):
+        self.create("schemaless", rows=None)
+        self.refused("bad_request", "load --no-infer --data input")
+        row = document | {"id": 1}
+        for schema in "schemaless", None:
             self.read(row, "--no-infer" if schema else "", schema)
             self.assertEqual(list(self.nodes.values()), [row])
 
     def test_rows_that_hold_graphs_stay_rows(self):
         row = {"nodes": [{"id": 1}], "links": [{"source": 1, "target": 1}]}
-        for rows, options, schema in [([row], "--type T", "schemaless"),
+        for rows, options, schema in [([row | {"id": 1}], "--type T", "schemaless"),
                                       ([row, row], "", "schemaless"),
-                                      ([row | {"links": [{"rel": "next"}]}], "--no-infer",
+                                      ([row | {"id": 1, "links": [{"rel": "next"}]}], "--no-infer",
                                        "schemaless"),
                                       ([row], "", "node Input { nodes: Json  links: Json }")]:
             self.read("\n".join(map(json.dumps, rows)), options, schema)

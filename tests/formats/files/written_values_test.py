@@ -120,7 +120,8 @@ class Readings(ValuesCase):
     def test_the_text_of_a_sheet_is_read_like_csv(self) -> None:
         for cells, wanted in [(["1.200,5", "1.500", 3], [1200.5, 1500, 3]),
                               (["02/01/2026", "31/01/2026"], ["2026-01-02", "2026-01-31"]),
-                              (["1.500", "2.250"], ["1.500", "2.250"]), (["007", "8"], ["007", "8"])]:
+                              (["1.500", "2.250"], ["1.500", "2.250"]),
+                              (["007", "8"], ["007", "8"])]:
             for _ in self.graphs(table(cells, "xlsx")):
                 self.assertEqual(self.values(), wanted)
 

@@ -226,8 +226,14 @@ std::unique_ptr<TableSet> tables_of_object(const std::shared_ptr<const env::Spoo
 }
 
 /// The arrays of the object, if the graph has a type for one of them and none for the file. An
-/// array without elements counts only if it has a type.
+/// array without elements counts only if it has a type, or if the options name it.
 std::vector<std::string> known_tables(const graph::ObjectMembers& members, const Input& input) {
+  const auto is_empty_array = [&](const std::string& name) {
+    return std::ranges::count(members.empty_arrays, name) > 0 &&
+           std::ranges::count(members.others, name) > 0;
+  };
+  if (!input.options.table.empty() && is_empty_array(input.options.table))
+    return {input.options.table};
   const InputPlan* const plan = input.plans;
   if (plan == nullptr || !input.options.type.empty() || !input.options.table.empty() ||
       plan->knows(input.name))
@@ -237,7 +243,7 @@ std::vector<std::string> known_tables(const graph::ObjectMembers& members, const
   };
   std::vector<std::string> names = members.tables;
   for (const std::string& name : members.empty_arrays) {
-    if (std::ranges::count(members.others, name) > 0 && has_type(name)) names.push_back(name);
+    if (is_empty_array(name) && has_type(name)) names.push_back(name);
   }
   if (names.size() < 2 || std::ranges::none_of(names, has_type)) names.clear();
   return names;
@@ -314,15 +320,15 @@ Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
   Lookahead head(std::move(input.bytes));
   BRAID_ASSIGN(const std::size_t size, fill_first_object(head));
   BRAID_ASSIGN(const bool is_record, is_first_record(head, size, input));
-  if (is_record) return OpenedInput{.records = std::move(head).into_source()};
   const FirstObject first(head.text().substr(0, size));
+  const bool may_be_elements = warnings != nullptr && first.may_be_cytoscape_array(input);
+  if (is_record && !may_be_elements) return OpenedInput{.records = std::move(head).into_source()};
   const bool is_wrapped = first.is_apoc_wrapper();
   const bool is_apoc = is_wrapped || first.is_apoc();
   std::string remedy = is_apoc ? "" : first.frame_remedy();
   const bool may_be_graph = first.may_be_node_link(input);
   const bool may_have_rows =
       !is_apoc && (first.is_cut() || first.may_have_rows(graph::kRowsDepthMax));
-  const bool may_be_elements = warnings != nullptr && first.may_be_cytoscape_array(input);
   bool is_single = false;
   if (warnings != nullptr && (may_be_graph || may_have_rows || !remedy.empty())) {
     BRAID_ASSIGN(is_single, has_single_object(head, size));
@@ -335,6 +341,7 @@ Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
     BRAID_ASSIGN(opened, open_json_object(input, may_be_graph, is_apoc, *warnings, remedy));
   }
   if (opened.tables != nullptr || opened.table != nullptr) return opened;
+  if (is_record) return OpenedInput{.records = std::move(input.bytes)};
   if (is_apoc)
     return OpenedInput{.table = table_of_objects(std::move(input), JsonShape::kApoc, is_wrapped)};
   if (is_single && !remedy.empty()) {
