@@ -101,9 +101,10 @@ class Erased(RefreshCase):
     def test_a_bad_row_after_an_erased_one_is_reported_with_its_own_text(self):
         self.load(SECRET)
         self.erase()
-        receipt = self.refresh(CHANGED + "4,Double\n", skip_bad_rows=True, dry_run=True)
-        self.assertEqual((receipt.nodes_inserted, receipt.nodes_updated), (1, 1))
-        self.assertEqual([row["text"].strip() for row in receipt.bad_rows], ["4,Double"])
+        receipt = self.refresh(CHANGED + "4,Double\n", skip_bad_rows=True)
+        self.assertEqual((receipt.nodes_inserted, receipt.nodes_updated), (0, 1))
+        self.assertEqual([row["text"].strip() for row in receipt.bad_rows],
+                         [CHANGED.splitlines()[-1], "4,Double"])
 
     def test_no_hash_remains_of_a_row_whose_type_has_no_source(self):
         self.load(SECRET)
