@@ -91,6 +91,8 @@ struct Reply {
   /// The replica may store rows that are erased or hidden. The download is then whole.
   bool must_forget = false;
   std::vector<FirstName> first_names = {};
+  /// commit::CloneState::sources.
+  std::string sources = {};
   /// The target contains so many of Request::unmerged.
   std::uint64_t merged = 0;
   /// Step::kName gives the id under which a rebase must send the pick of each of those.
@@ -103,12 +105,12 @@ struct Reply {
   static auto members(auto& x) {
     auto& receipt = *x.merge.receipt;  // NOLINT(bugprone-unchecked-optional-access): see `merge`
     return std::tie(x.kind, x.graph, x.base, x.commit, x.erased_at, x.now_ms, x.rules,
-                    x.must_forget, x.first_names, x.merged, x.picks, x.replayed, x.request, x.merge,
-                    x.merge.outcome, x.merge.changes, x.merge.schema, receipt.commit,
-                    receipt.version.value, receipt.position.value, receipt.sequence.value,
-                    receipt.nodes_inserted, receipt.nodes_updated, receipt.nodes_deleted,
-                    receipt.edges_inserted, receipt.edges_updated, receipt.edges_deleted,
-                    receipt.key, receipt.key_valid_until_ms);
+                    x.must_forget, x.first_names, x.sources, x.merged, x.picks, x.replayed,
+                    x.request, x.merge, x.merge.outcome, x.merge.changes, x.merge.schema,
+                    receipt.commit, receipt.version.value, receipt.position.value,
+                    receipt.sequence.value, receipt.nodes_inserted, receipt.nodes_updated,
+                    receipt.nodes_deleted, receipt.edges_inserted, receipt.edges_updated,
+                    receipt.edges_deleted, receipt.key, receipt.key_valid_until_ms);
   }
 };
 

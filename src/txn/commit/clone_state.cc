@@ -44,6 +44,7 @@ Result<CloneState> decode_clone_state(std::string_view bytes) {
     const std::uint64_t id = in.varint();
     state.first_names[id] = in.bytes();
   }
+  if (in.remaining() > 0) state.sources = in.bytes();
   BRAID_TRY(in.finish("the state of a clone"));
   return state;
 }
@@ -73,6 +74,7 @@ DomainRequest store_clone_state(const CloneState& state) {
     out.varint(id);
     out.bytes(name);
   }
+  if (!state.sources.empty()) out.bytes(state.sources);
   return {kCloneDomain, "set", kOriginScope,
           columnar::make_fields({{kStateEntry, Blob{std::move(out).take()}}})};
 }

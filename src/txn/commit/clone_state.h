@@ -48,6 +48,9 @@ struct CloneState {
   std::int64_t pulled_ms = 0;
   /// The origin's Catalogs::first_names(), under the ids of the clone.
   manifest::Catalogs::Names first_names = {};
+  /// The encoded sources of the origin, whose options the clone's loads apply. It is empty in a
+  /// replica, and if none has any.
+  std::string sources = {};
   friend bool operator==(const CloneState&, const CloneState&) = default;
 };
 

@@ -10,6 +10,7 @@
 #include "base/env/cache.h"
 #include "base/util/ascii.h"
 #include "storage/manifest/hidden_branch.h"
+#include "txn/commit/clone_state.h"
 #include "txn/history/side_marks.h"
 #include "txn/load/adopted_loads.h"
 #include "txn/write/branch_operation.h"
@@ -77,6 +78,20 @@ Result<std::shared_ptr<const Suppliers>> cached_sources(const history::Store& st
   return shared;
 }
 
+/// Those of the origin at the last download, with the clone's loads since.
+Result<std::shared_ptr<const Suppliers>> sources_in_clone(const history::Store& store,
+                                                          const history::CommitView& head,
+                                                          const commit::CloneState& clone) {
+  BRAID_ASSIGN(Suppliers all, Suppliers::decode(clone.sources));
+  BRAID_ASSIGN(const history::Revision shared,
+               history::find_by_prefix(*head.root, clone.shared.to_string()));
+  const Position seen = shared.value_or(manifest::CommitRef()).position;
+  BRAID_ASSIGN(merge::BasePlan plan,
+               merge::plan_base(store, head, {.current = {{.loads = {seen}}}}));
+  merge::enter_loads(store, std::move(plan.loads), all);
+  return std::make_shared<const Suppliers>(std::move(all));
+}
+
 std::optional<std::uint64_t> source_of_input(const Suppliers& all, const StatedInput& input,
                                              const std::string* refreshed) {
   const std::string& name =
@@ -107,6 +122,11 @@ Result<BranchSources> sources_with_options(const history::Store& store,
   BRAID_ASSIGN(const auto marks,
                history::SideMarks::of(index, history::lineage_of(head.branch), {}));
   BRAID_ASSIGN(found.is_marked, marks.has_commit_with(table::MarkKind::kSupplied));
+  BRAID_ASSIGN(const auto clone, commit::read_clone_state(*head.root));
+  if (clone && !clone->sources.empty()) {
+    BRAID_ASSIGN(found.all, sources_in_clone(store, head, *clone));
+    return found;
+  }
   if (!found.is_marked && head.root->branch(manifest::kSourceBranch) == nullptr) return found;
   BRAID_ASSIGN(const merge::SourceVersions versions, merge::source_versions(store, head));
   bool has_any = found.is_marked;
@@ -120,6 +140,19 @@ Result<BranchSources> sources_with_options(const history::Store& store,
   if (!has_any) return found;
   BRAID_ASSIGN(found.all, cached_sources(store, head, versions));
   return found;
+}
+
+Result<std::string> sources_for_clone(const history::Store& store,
+                                      const history::CommitView& head) {
+  BRAID_ASSIGN(const BranchSources found, sources_with_options(store, head));
+  if (found.all == nullptr) return std::string();
+  Suppliers sent;
+  for (const auto& [id, each] : found.all->by_id) {
+    if (each.source.is_dropped) continue;
+    Supplier& own = sent.by_id[id] = {.name = each.name, .source = each.source};
+    own.source.principals.clear();
+  }
+  return sent.encode();
 }
 
 Result<BranchSources> sources_for_load(const Writer& writer, const LoadOptions& options) {

@@ -28,7 +28,9 @@ struct BranchSources {
 bool has_stored_options(const Source& source);
 Result<BranchSources> sources_with_options(const history::Store& store,
                                            const history::CommitView& head);
-/// The same for the branch of a load, or for the commit from which the load creates it.
+/// Encodes them as commit::CloneState::sources.
+Result<std::string> sources_for_clone(const history::Store& store, const history::CommitView& head);
+/// Finds them for the branch of a load, or for the commit from which the load creates it.
 Result<BranchSources> sources_for_load(const Writer& writer, const LoadOptions& options);
 
 /// The result is null if `all` is. `refreshed` is null unless the load is a refresh, and then has

@@ -12,6 +12,22 @@ from clone_case import SCHEMA, CloneCase, content, head, move, sell, value
 from python_case import wait_until
 
 
+class StoredOptions(CloneCase):
+    def test_a_load_in_a_clone_applies_the_options_of_the_origins_source(self):
+        def staff(name, row):
+            (self.folder / name).write_text("id;name;bonus;salary\n" + row)
+            return self.folder / name
+
+        self.origin.load(staff("staff.csv", "1;Ann;9,5;900\n"), "Worker", infer=True,
+                         skip_column="salary")
+        clone = self.clone()
+        clone.load(staff("more.csv", "2;Bob;1.500;800\n"), "Worker")
+        clone.push()
+        clone.load(staff("last.csv", "3;Cat;2.500;700\n"), "Worker")
+        rows = clone.query("MATCH (w:Worker) RETURN w.bonus, size(keys(w)) ORDER BY w.id")
+        self.assertEqual([tuple(row) for row in rows.fetchall()], [(9.5, 3), (1500, 3), (2500, 3)])
+
+
 class Replicas(CloneCase):
     def test_a_replica_refuses_writes_and_leaves_the_origin_as_it_was(self):
         position = self.origin.command("audit")["position"]

@@ -17,6 +17,7 @@
 #include "txn/clone/sent_writes.h"
 #include "txn/commit/clone_state.h"
 #include "txn/history/picks.h"
+#include "txn/load/source_readings.h"
 
 namespace braid {
 namespace engine {
@@ -242,6 +243,9 @@ class OriginCall {
     }
     BRAID_ASSIGN(CommitView head, merge::head_view(store_, root, twin));
     reply_.commit = history::info_of(head.branch).commit;
+    if (!request_.name.empty()) {
+      BRAID_ASSIGN(reply_.sources, write::sources_for_clone(store_, head));
+    }
     const auto& names = root->catalogs->first_names();
     if (names == nullptr) return head;
     const std::vector<std::uint64_t> ids = clones::schema_ids(head.image.schema());

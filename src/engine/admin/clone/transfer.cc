@@ -298,6 +298,7 @@ commit::CloneState Transfer::state_after(const Reply& reply, const CommitView& h
   next.erased_at = Position{reply.erased_at};
   next.rules = reply.must_forget ? std::string(kUnsettledRules) : reply.rules;
   next.pulled_ms = core_.env().clock.now_ms();
+  next.sources = reply.sources;
   next.first_names.clear();
   const std::vector<std::uint64_t> ids = clones::schema_ids(schema);
   for (const clones::FirstName& first : reply.first_names) {
