@@ -89,7 +89,8 @@ class LaterLoads(PlanCase):
     def test_a_rename_is_stored_only_for_the_tables_that_have_its_column(self):
         tables = {"customers": "id,name 1,Ann", "products": "sku,total a,5"}
         for _ in self.graphs(tables, rename={"total": "total:double"}):
-            self.assertEqual(self.graph.schema().count("rename("), 1)
+            listed = self.graph.command("source list")["rows"]
+            self.assertEqual([bool(row["options"]) for row in listed], [False, True])
 
     def test_memory_may_be_a_number_of_bytes(self):
         paths = self.files({"customers": "id,name 1,Ann"})
@@ -225,7 +226,8 @@ class LaterLoads(PlanCase):
             for _ in self.graphs(tables, **first):
                 for infer in False, True:
                     self.assertIsNone(self.load(tables, mode="merge", infer=infer, **later).commit)
-        self.assertRaisesRegex(braid.Error, "no header", self.load, {"air": "City,Code Bodo,BOO"})
+        self.load({"air": "City,Code Bodo,BOO"})
+        self.assertEqual(self.rows("MATCH (a {code: 'BOO'}) RETURN a.city"), [("Bodo",)])
 
     def test_a_reversed_reference_turns_its_edges(self):
         *_, graph = self.graphs(SHOP)
