@@ -74,6 +74,18 @@ class Refreshes(KillCase):
             self.verify()
         self.assertEqual(outcomes, {False, True})
 
+    def test_a_killed_drop_keeps_the_versions_of_the_sources_that_stay(self):
+        self.create("node Person { name: String @key, age: I64? }", [])
+        self.save(Alice=30, Bob=40, Carol=50)
+        (self.folder / "guests.csv").write_text("name,age\nGus,70\n")
+        self.braid("load --type Person --data people.csv --data guests.csv")
+        self.braid("mutate -e", "MATCH (p:Person {name: 'Alice'}) SET p.age = 31")
+        self.save(Alice=30, Bob=41, Dan=20)
+        for _ in self.each_kill(CALLS, "source drop guests"):
+            self.braid("refresh")
+            self.assertEqual(self.ages(), AFTER | {"Gus": 70})
+            self.verify()
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -96,7 +96,8 @@ class BadRows(BadRowCase):
         files = {"Firm": self.file("firms.csv", "id,name\n1,Alder\n2,Birch\n"),
                  "Owns": self.folder / "owns.csv"}
         self.fails(braid.Error, self.graph.load, files, mode="refresh")
-        self.assertEqual(len(self.graph.load(files, mode="refresh", skip_bad_rows=True).bad_rows), 1)
+        receipt = self.graph.load(files, mode="refresh", skip_bad_rows=True)
+        self.assertEqual(len(receipt.bad_rows), 1)
         self.assertEqual((self.ids(), self.rows(OWNS)), ([1, 2], [(1, 2, 5, None)]))
 
     def test_edges_between_created_nodes_are_refreshed(self):
@@ -140,8 +141,8 @@ class WithoutKey(BadRowCase):
     SOCK = "MATCH (p:Product {handle: 'sock', size: 'M'}) "
 
     def create(self):
-        self.cli("init", self.path, "--json", *([] if self.is_typed else ["--schemaless"]), "--infer",
-                 self.file("products.csv", catalogue()))
+        self.cli("init", self.path, "--json", *([] if self.is_typed else ["--schemaless"]),
+                 "--infer", self.file("products.csv", catalogue()))
         return braid.connect(self.path)
 
     def version(self, text, **options):

@@ -88,8 +88,9 @@ class Doubts(DoubtCase):
     def test_a_renamed_column_is_told_the_option_that_keeps_its_values(self):
         self.load()
         renamed = FIRMS.replace("name", "city")
-        self.refused(renamed, 'renamed to "city", pass rename={"city": "name"}')
-        self.refused(renamed, 'pass rename={"city": "name"}', infer=True)
+        hint = 'run command("source set", name="firms", rename="city=name")'
+        self.refused(renamed, f'renamed to "city", {hint}')
+        self.refused(renamed, hint, infer=True)
         self.assertEqual(self.apply(renamed, rename={"city": "name"}).nodes_updated, 0)
 
     def test_renumbered_rows_are_doubtful_and_revised_ones_are_not(self):

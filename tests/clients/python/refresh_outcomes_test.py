@@ -104,8 +104,8 @@ class Outcomes(RefreshCase):
         self.refresh("id,city\n1,Oslo\n2,Lima\n", "cities.csv", source="cities")
         self.graph.command("source drop", name="cities")
         self.apply(NEXT)
-        self.assertEqual(self.rows("MATCH (f:Firm) WHERE f.id < 4 RETURN f.name, f.city ORDER BY f.id"),
-                         [("Ash", "Oslo"), ("Birch", "Lima")])
+        query = "MATCH (f:Firm) WHERE f.id < 4 RETURN f.name, f.city ORDER BY f.id"
+        self.assertEqual(self.rows(query), [("Ash", "Oslo"), ("Birch", "Lima")])
 
     def test_a_reverted_drop_restores_the_last_version(self):
         self.load()

@@ -36,13 +36,13 @@ std::string_view cell_id(const Cell& cell, std::string& buffer) {
 }
 
 bool is_blank(const Cell& cell) {
-  if (cell.kind == Cell::Kind::kString) return base::trim_blanks(cell.text).empty();
+  if (cell.kind == Cell::Kind::kString) return cell.text.empty();
   if (cell.kind == Cell::Kind::kJson) return cell.text == "NaN";
   if (cell.kind != Cell::Kind::kValue) return cell.kind <= Cell::Kind::kNull;
   if (const auto* const number = cell.value.as<double>()) return std::isnan(*number);
   if (const auto* const number = cell.value.as<float>()) return std::isnan(*number);
   const auto* const text = cell.value.as<std::string>();
-  return cell.value.is_null() || (text != nullptr && base::trim_blanks(*text).empty());
+  return cell.value.is_null() || (text != nullptr && text->empty());
 }
 
 bool is_blank(const Row& row) {

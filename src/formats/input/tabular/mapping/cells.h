@@ -18,7 +18,7 @@ namespace braid::tabular {
 std::string_view cell_text(const Cell& cell, std::string& buffer);
 /// The same for an id, without the blanks around an unquoted integer or the ".0" after it.
 std::string_view cell_id(const Cell& cell, std::string& buffer);
-/// Whether it is missing, NaN or a string of blanks.
+/// Whether it is missing, NaN or an empty string.
 bool is_blank(const Cell& cell);
 /// Whether the row has no fault and only such cells. Every reader skips these rows.
 bool is_blank(const Row& row);
