@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "storage/table/conflict_terms.h"
 #include "storage/table/foreign_keys.h"
 #include "storage/table/row_filter.h"
 #include "txn/load/refresh_load.h"
@@ -133,6 +134,17 @@ Result<std::optional<std::string>> ReferenceEdgeIds::new_id(const PlannedReferen
   BRAID_ASSIGN(std::string id,
                table::id_for_edge(patterns_, reference, owner, target, scope, is_used));
   return std::optional(std::move(id));
+}
+
+bool has_values(const RowFields& edge) {
+  bool has_any = false;
+  edge.for_each_value([&](const std::string&, const Value&) { has_any = true; });
+  return has_any;
+}
+
+void rely_on(const NodeKind& kind, table::Footprint& reads) {
+  table::Predicate& all = reads.predicates.emplace_back(table::Predicate{kind.type->id, nullptr});
+  if (kind.type->is_schemaless) all.terms.push_back({table::label_term(all.table, kind.label)});
 }
 
 }  // namespace braid::write

@@ -78,4 +78,8 @@ class ReferenceEdgeIds {
   table::PatternIds patterns_;
 };
 
+bool has_values(const RowFields& edge);
+/// Makes the load depend on all nodes of the kind.
+void rely_on(const NodeKind& kind, table::Footprint& reads);
+
 }  // namespace braid::write

@@ -14,7 +14,6 @@
 #include "formats/input/tabular/mapping/cells.h"
 #include "storage/schema/column_names.h"
 #include "storage/schema/schemaless.h"
-#include "storage/table/conflict_terms.h"
 #include "storage/table/foreign_keys.h"
 #include "storage/table/label_scan.h"
 #include "txn/load/planned_foreign_key.h"
@@ -100,11 +99,6 @@ class ReferenceEdges {
   using NodeStep = Status (ReferenceEdges::*)(const table::RowWrite&, const NodeKind&,
                                               const std::string&);
 
-  static void rely_on(const NodeKind& kind, table::Footprint& reads) {
-    table::Predicate& all = reads.predicates.emplace_back(table::Predicate{kind.type->id, nullptr});
-    if (kind.type->is_schemaless) all.terms.push_back({table::label_term(all.table, kind.label)});
-  }
-
   /// The key of the map for a stated edge. With an empty `target`, it is for any edge of the owner.
   static std::string stated_key(const PlannedReference& reference, const std::string& owner,
                                 const std::string& target) {
@@ -159,12 +153,6 @@ class ReferenceEdges {
       return for_each_link(edge, unknown, note);
     }));
     return is_repeated.empty() ? Unit{} : rows_.remove(is_repeated);
-  }
-
-  static bool has_values(const RowFields& edge) {
-    bool has_any = false;
-    edge.for_each_value([&](const std::string&, const Value&) { has_any = true; });
-    return has_any;
   }
 
   /// A stated edge takes the place of the only one that the column would give.
@@ -521,6 +509,12 @@ class ReferenceEdges {
                 std::vector<table::RowImage> outdated) {
     const bool is_list = named.is_list;
     const schema::EdgeType& type = *reference.table;
+    // An edge that the load states stays, whatever the column says.
+    for (std::size_t i = outdated.size(); reference.has_loaded_edges && i-- > 0;) {
+      const std::string key = stated_key(reference, node, table::target_of(reference, outdated[i]));
+      BRAID_ASSIGN(const bool stays, map_.contains({type.id, key}));
+      if (stays) outdated.erase(outdated.begin() + static_cast<std::ptrdiff_t>(i));
+    }
     for (const std::string& target : named.targets) {
       BRAID_ASSIGN(const bool is_loaded, is_stated(reference, node, target, is_list));
       if (is_loaded) continue;
