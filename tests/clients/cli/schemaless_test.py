@@ -87,7 +87,7 @@ class Loading(SchemalessCase):
     def test_bad_records_are_refused_with_their_line(self):
         cases = {
             "type_error": ["{}", '{"name":"a"}', '{"labels":"A"}', '{"labels":[""]}', '{"id":1.5}',
-                           '{"data":[]}', '{"edge":"E","from":"ann"}', '{"type":"E","to":"ann"}',
+                           '{"data":17}', '{"edge":"E","from":"ann"}', '{"type":"E","to":"ann"}',
                            '{"edge":"E","from":"ann","to":"ann","labels":[]}',
                            '{"data":{"a":{"$date":"2024-02-30"}}}', '{"data":{"a":{"$time":1}}}'],
             "parse_error": ['{"id":"a","id":"b"}', '{"data":{"a":1,"a":2}}', '{"data":{"a":'],

@@ -88,7 +88,7 @@ class Doubts(DoubtCase):
     def test_a_renamed_column_is_told_the_option_that_keeps_its_values(self):
         self.load()
         renamed = FIRMS.replace("name", "city")
-        hint = 'run command("source set", name="firms", rename="city=name")'
+        hint = 'run command("source set", name="firms", rename=["city=name"])'
         self.refused(renamed, f'renamed to "city", {hint}')
         self.refused(renamed, hint, infer=True)
         self.assertEqual(self.apply(renamed, rename={"city": "name"}).nodes_updated, 0)

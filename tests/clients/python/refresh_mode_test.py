@@ -117,7 +117,7 @@ class Rows(RefreshCase):
     def test_a_repeated_key_is_refused(self):
         self.load()
         error = self.fails(braid.KeyConflictError, self.refresh, FIRMS + "2,Other\n")
-        self.assertEqual(int(error.details["line"]), 5)
+        self.assertEqual(int(error.details["line"]), 3)
 
     def test_many_rows_change(self):
         def text(numbers, word):

@@ -42,7 +42,11 @@ constexpr Member kSourceRow[] = {
     {"type", nullable(kText), "Its rows have these types or labels."},
     {"key", nullable(kText), "These columns identify its rows, if it has one type."},
     {"rows", kInteger, "Its last version has this many rows."},
-    {"options", nullable(kText), "Each refresh of it applies these options."}};
+    {"options", nullable(kText), "Each refresh of it applies these options."},
+    {"read_at", nullable(kTime), "It was last read at this time."},
+    {"read_by", nullable(kText), "This actor has read it."},
+    {"changes", nullable(kText), "That has added, changed and removed so many of its rows."},
+    {"refusal", nullable(kText), "That was refused for this reason."}};
 
 constexpr Member kStoredOption[] = {
     {"name", kText, "This is a field of the operation load."},
