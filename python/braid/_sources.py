@@ -25,7 +25,7 @@ def _of_dictionaries(rows: list[Options], settings: Options) -> Pieces:
 
 
 def _unused_columns(settings: Options) -> set[str]:
-    """The skipped columns, except those that another option names, or of which it names a member."""
+    """The skipped columns, except those that another option names in whole or in part."""
     used = [settings.get(name, "") for name in ("id_column", "from_column", "to_column")]
     paths = [*used, *settings.get("rename", ()), *settings.get("reference", ())]
     return {column for column in settings.get("skip_column", ())

@@ -112,8 +112,8 @@ struct KindTree {
 Result<Value> type_sample(const Datum& value) {
   for (std::size_t i = 0; value.is(Type::list) && i < value.size(); ++i) {
     if (value.element(i).is_null()) continue;
-    BRAID_ASSIGN(Value first, type_sample(value.element(i)));
-    return Value(Value::List(1, std::move(first)));
+    BRAID_ASSIGN(const Value first, type_sample(value.element(i)));
+    return Value(Value::List(1, first));
   }
   if (value.is(Type::map)) {
     Value::Object members;
