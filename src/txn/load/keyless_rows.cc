@@ -60,10 +60,17 @@ class KeylessCells {
   }
 
   /// The fewest properties that tell nearly all rows apart, together with the endpoints of edges.
-  /// It prefers those that pair() has seldom seen edited.
+  /// It prefers those that pair() has seldom seen edited, and takes one more if fewer rows then
+  /// repeat the key.
   std::optional<std::vector<std::string>> key_of(const std::vector<Row>& rows) const {
-    auto key = fewest(rows, [&](const Column& each) { return 4 * each.edits <= pairs_; });
-    return key ? key : fewest(rows, [](const Column&) { return true; });
+    const auto is_stable = [&](const Column& each) { return 4 * each.edits <= pairs_; };
+    auto key = fewest(rows, 10, is_stable);
+    if (!key) return fewest(rows, 10, [](const Column&) { return true; });
+    for (const std::size_t repeats : {0U, 1U}) {
+      auto better = fewest(rows, repeats, is_stable);
+      if (better && better->size() <= key->size() + 1) return better;
+    }
+    return key;
   }
 
  private:
@@ -88,8 +95,9 @@ class KeylessCells {
     return tuples.size();
   }
 
+  /// Of 1,000 different rows, at most `repeats` may repeat the result.
   template <class Test>
-  std::optional<std::vector<std::string>> fewest(const std::vector<Row>& rows,
+  std::optional<std::vector<std::string>> fewest(const std::vector<Row>& rows, std::size_t repeats,
                                                  const Test& is_allowed) const {
     std::set<std::size_t> key;
     std::set<std::size_t> all;
@@ -105,7 +113,9 @@ class KeylessCells {
       }
     }
     const std::size_t possible = count_distinct(rows, all);
-    const auto suffices = [&](std::size_t distinct) { return 100 * distinct >= 99 * possible; };
+    const auto suffices = [&](std::size_t distinct) {
+      return 1'000 * (possible - distinct) <= repeats * possible;
+    };
     std::vector<std::size_t> added;
     for (std::size_t distinct = count_distinct(rows, key); key.empty() || !suffices(distinct);) {
       std::optional<std::size_t> best;

@@ -4,7 +4,8 @@
 //
 // A refresh matches every row without a key: edges by their endpoints and nodes by all columns,
 // unless the plan says otherwise. It prefers the rows that the same inputs have supplied. Other
-// stored rows, and those that only its target has, wait in *second* queues.
+// stored rows, and those that only its target has, wait in *second* queues. If the user has named
+// the columns of `match`, it sets aside the different rows that share them, unless all are stored.
 //
 // If a column was widened to String, each comparison is repeated *loosely* for the rows that are
 // left, with its texts read as the values that they once were.
@@ -56,6 +57,9 @@ class RowMatcher {
       BRAID_TRY(for_each_row(&RowMatcher::pair_equal));
       BRAID_TRY(if_widened(&RowMatcher::pair_loosely));
       if (load_.refresh != nullptr && has_unpaired_) BRAID_TRY(add_rows_of_target());
+      const auto is_named = [this](const auto& entry) { return has_named_key(entry.second); };
+      if (has_unpaired_ && std::ranges::any_of(types_, is_named))
+        BRAID_TRY(for_each_row(&RowMatcher::note_key));
       BRAID_TRY(if_widened(&RowMatcher::pair_matching));
     }
     BRAID_TRY(load_.rows.rewrite(SIZE_MAX, [&](std::span<table::RowWrite> group) -> Status {
@@ -79,8 +83,12 @@ class RowMatcher {
     kPaired,
     kSource,
     kTargetSource,
-    kNumber
+    kNumber,
+    kFirstOfKey,
+    kKeyFlags
   };
+  /// What is known of the loaded rows of one source that have one key.
+  static constexpr std::uint64_t kAreSeveral = 1, kDiffer = 2, kHasUnpaired = 4, kIsKept = 8;
 
   struct Type {
     std::string label;
@@ -164,6 +172,7 @@ class RowMatcher {
       if (is_matched_by_values(*type, row.is_edge)) load_.places[file].has_no_key = true;
     }
     if (type->file.empty()) type->file = table->name;
+    file_ = file;
     return (this->*step)(row, *type);
   }
 
@@ -357,17 +366,72 @@ class RowMatcher {
     return pair(row, text_of(RowFields(row), type, false), type.updated);
   }
 
+  bool has_named_key(const Type& type) const {
+    return load_.refresh != nullptr && schema::find_clause(type.plan, "confirmed") != nullptr &&
+           !missing_column(type);
+  }
+
+  std::string match_text_of(const table::RowWrite& row, const Type& type) const {
+    const RowFields fields(row);
+    return widened_.has(*row.type) ? loose_text_of(fields, type, false)
+                                   : text_of(fields, type, false);
+  }
+
+  std::string key_in_source(const table::RowWrite& row, const Type& type) const {
+    return std::to_string(load_.refresh->source_of(file_)) + match_text_of(row, type);
+  }
+
+  Status note_key(table::RowWrite& row, Type& type) {
+    if (!has_named_key(type)) return Unit{};
+    const std::string key = key_in_source(row, type);
+    const std::string whole = text_of(RowFields(row), type, true);
+    BRAID_ASSIGN(const auto first, map_.get_text({{}, key, kFirstOfKey}));
+    if (!first) BRAID_TRY(map_.set_text({{}, key, kFirstOfKey}, whole));
+    BRAID_ASSIGN(std::uint64_t flags, map_.get({{}, key, kKeyFlags}));
+    BRAID_ASSIGN(const bool is_done, is_paired(row));
+    if (first) flags |= *first == whole ? kAreSeveral : kAreSeveral | kDiffer;
+    if (!is_done) flags |= kHasUnpaired;
+    return flags == 0 ? Unit{} : map_.set({{}, key, kKeyFlags}, flags);
+  }
+
   Status identify(table::RowWrite& row, Type& type) {
+    if (!has_unpaired_ || !has_named_key(type)) return give_id(row, type, false);
+    const std::string key = key_in_source(row, type);
+    BRAID_ASSIGN(const std::uint64_t flags, map_.get({{}, key, kKeyFlags}));
+    BRAID_TRY(give_id(row, type, (flags & kAreSeveral) == 0));
+    if ((flags & kDiffer) == 0 || (flags & kHasUnpaired) == 0) return Unit{};
+    if ((flags & kIsKept) == 0) {
+      BRAID_TRY(map_.set({{}, key, kKeyFlags}, flags | kIsKept));
+      BRAID_TRY(keep_queue(row.type->id, match_text_of(row, type)));
+    }
+    return load_.refresh->set_aside(row.type->id, row.id.value_or(""));
+  }
+
+  /// Sets aside all stored rows that have the text.
+  Status keep_queue(TableId table, const std::string& text) {
+    for (std::uint64_t place = 0;; ++place) {
+      BRAID_ASSIGN(const auto id, map_.get_text({{}, std::to_string(place) + text, kQueueItem}));
+      if (!id) return Unit{};
+      BRAID_TRY(load_.refresh->set_aside(table, *id));
+    }
+  }
+
+  /// If `is_alone`, no other loaded row has its key. It is then a new row if several stored rows
+  /// could be its earlier version.
+  Status give_id(table::RowWrite& row, Type& type, bool is_alone) {
     BRAID_ASSIGN(row.id, map_.get_text({{}, std::to_string(row.ordinal), kPaired}));
     const PlannedTable* const file = load_.table_in(load_.rows.current_file());
     const bool confirms = file != nullptr && file->confirms_endpoints;
     if (row.id) return confirms ? check_confirmed(row, type) : Unit{};
     const RowFields fields(row);
-    const std::string text =
-        widened_.has(*row.type) ? loose_text_of(fields, type, false) : text_of(fields, type, false);
+    const std::string text = match_text_of(row, type);
     // Columns that no row has would make all rows match each other.
     if (!missing_column(type)) {
       BRAID_ASSIGN(row.id, take(row, text));
+    }
+    if (row.id && is_alone) {
+      BRAID_ASSIGN(const auto rival, take(row, text));
+      if (rival) row.id.reset();
     }
     if (!row.id && load_.refresh != nullptr && !missing_column(type)) {
       BRAID_ASSIGN(row.id, take(row, second(text)));
@@ -550,6 +614,8 @@ class RowMatcher {
   std::uint64_t row_count_ = 0;
   std::uint64_t stored_count_ = 0;
   bool has_unpaired_ = false;
+  /// The file of the row that is visited.
+  std::size_t file_ = 0;
   std::optional<table::PatternIds> patterns_;
   /// The files that may update edges by their endpoints.
   std::set<std::size_t> cleared_;

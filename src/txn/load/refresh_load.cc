@@ -51,6 +51,11 @@ std::uint64_t RefreshLoad::hash_of(std::string_view text) const {
   return table::row_mark_hash(salt_, text);
 }
 
+Status RefreshLoad::set_aside(TableId table, std::string_view id) {
+  if (settings_.is_previous || !set_aside_.emplace(table, hash_of(id)).second) return Unit{};
+  return memory_.grow(kRowEntryBytes);
+}
+
 Result<bool> RefreshLoad::is_in_target(TableId table, std::string_view id) const {
   if (table::type_of(target_.schema(), table) == nullptr) return false;
   BRAID_ASSIGN(const auto found, target_.find(table, id));

@@ -73,6 +73,13 @@ class RefreshLoad {
   /// Whether one of the inputs has supplied the stored row, so that a similar row may update it.
   bool is_supplied(const schema::RecordType& type, const table::RowImage& stored) const;
   bool is_from_loads() const { return state_.is_from_loads; }
+  /// The source that a file of LoadRows::file_of() belongs to, or 0 for rows of no input.
+  std::uint64_t source_of(std::size_t file) const {
+    return file < source_of_file_.size() ? source_of_file_[file] : 0;
+  }
+  /// Makes the loaded row with this id a bad row that repeats a key, and keeps the stored one. The
+  /// rows of RefreshOptions::previous are all taken.
+  Status set_aside(TableId table, std::string_view id);
   /// Call it once the rows are identified.
   Status leave_out_erased(PlannedRows& load, const table::Image& image) const;
   /// Gives each edge its table. An endpoint may be a node that only the target has.
@@ -150,6 +157,8 @@ class RefreshLoad {
   std::set<std::uint64_t> known_ids_;
   /// Those of them that end, because the source of an input takes their place.
   std::set<std::uint64_t> absorbed_;
+  /// The hashes of the ids that set_aside() was given.
+  std::set<std::pair<TableId, std::uint64_t>> set_aside_;
   std::optional<schema::Bindings> target_kinds_;
   std::optional<table::NodeFinder> target_keys_;
   std::optional<std::size_t> own_file_;

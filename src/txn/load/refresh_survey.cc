@@ -203,6 +203,8 @@ class RefreshLoad::Survey {
     }
     BRAID_ASSIGN(Entry* const entry, enter(row.type->id, row_id, ids_by_file_[file]));
     const std::uint64_t content = content_of(row);
+    if (refresh_.set_aside_.contains({row.type->id, entry->row}))
+      entry->is_set_aside = has_repeated_keys_ = true;
     if (entry->kinds == last_.kinds && ids_by_file_[entry->file] == ids_by_file_[file]) {
       is_unchanged_[row.ordinal] = true;
       if (content != entry->content) entry->is_set_aside = has_repeated_keys_ = true;
@@ -301,6 +303,7 @@ class RefreshLoad::Survey {
     BRAID_ASSIGN(Entry* const entry, find(type.id, row.id));
     if (entry == nullptr && !last_.is_released) return Unit{};
     const std::uint64_t hash = entry != nullptr ? entry->row : refresh_.hash_of(row.id);
+    if (entry == nullptr && refresh_.set_aside_.contains({type.id, hash})) return Unit{};
     const SupplierIds* const claimed = find_claim(refresh_.state_.claims, type.id, hash);
     const SupplierIds& before = claimed != nullptr ? *claimed : last_.default_ids;
     const std::uint64_t content = content_of(type, row);

@@ -29,11 +29,16 @@ Status reject_repeated_keys(PlannedRows& load, const RowTest& is_repeated) {
     const std::string id = final_id_of(row);
     BRAID_ASSIGN(const bool is_bad, is_repeated(row.type->id, id));
     if (!is_bad || load.bad_rows.is_rejected(row.ordinal)) return Unit{};
-    ++counts[load.rows.file_of(row.ordinal)];
+    const std::size_t file = load.rows.file_of(row.ordinal);
+    ++counts[file];
+    // The id of a matched row means nothing to its user.
+    const PlannedTable* const input = load.table_in(file);
+    const std::string subject = input != nullptr && input->has_matched_ids
+                                    ? "the key of this row"
+                                    : table::cited_row(*row.type, id);
     return load.bad_rows.reject(
         load.rows, row.ordinal,
-        table::row_error(ErrorCode::key_conflict,
-                         table::cited_row(*row.type, id) + " occurs twice with different values",
+        table::row_error(ErrorCode::key_conflict, subject + " occurs twice with different values",
                          *row.type, row.ordinal, id)
             .with("remedy",
                   "add <rejects FILE> to apply the other rows, and to keep the earlier version of "

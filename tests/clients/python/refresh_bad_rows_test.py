@@ -161,6 +161,30 @@ class WithoutKey(BadRowCase):
         self.version(catalogue(8))
         self.assertEqual(self.socks(), [(8, "blue")])
 
+    def by_handle(self, text, **options):
+        return self.version(text, id_column="handle,size", infer=True, **options)
+
+    def test_rows_that_repeat_the_named_columns_keep_their_earlier_versions(self):
+        self.version(catalogue(more="sock,M,2,green\nsock,M,3,grey\n"))
+        before = [(1, "red"), (2, "green"), (3, "grey")]
+        self.by_handle(catalogue(more="sock,M,2,green\nsock,M,3,grey\n"))
+        text = catalogue(7, "sock,M,8,green\n")
+        self.fails(braid.KeyConflictError, self.by_handle, text)
+        self.assertEqual(sorted(self.socks()), before)
+        for _ in range(2):
+            bad = self.by_handle(text, skip_bad_rows=True).bad_rows
+            self.assertEqual([row["text"] for row in bad], ["sock,M,7,red", "sock,M,8,green"])
+            self.assertEqual(sorted(self.socks()), before)
+        self.by_handle(catalogue())
+        self.assertEqual(self.socks(), [(1, "red")])
+
+    def test_a_note_never_passes_to_another_row_with_the_named_columns(self):
+        self.version(catalogue(more="sock,M,2,green\n"))
+        self.graph.execute(self.SOCK + "WHERE p.stock = 1 SET p.colour = 'blue'")
+        text = catalogue(9).replace("sock,M,9,red", "sock,M,9,green")
+        self.by_handle(text, strategy="theirs")
+        self.assertEqual(self.socks(), [(9, "green")])
+
     def test_an_edit_does_not_bring_a_deleted_row_back(self):
         self.graph.execute(self.SOCK + "DELETE p")
         self.doubt(self.version, catalogue(7))
