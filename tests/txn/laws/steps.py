@@ -524,6 +524,10 @@ def erase(w, actor):
     if not answer:
         return
     spared = w.ledger.related(row)
+    if "revert" in w.succeeded:  # it may have undone an absorption, and the creation of its row
+        for namesake in json.loads(answer.text).get("namesakes", ()):
+            for forms in w.ledger.forms.values():
+                forms -= {namesake["id"], f"{namesake['type']}:{namesake['id']}"}
     w.ledger.erase(row)
     w.names = [w.marker() if name == row.name or name in w.ledger.erased else name
                for name in w.names]
