@@ -108,8 +108,14 @@ class OperationCounts : public testing::TestWithParam<Size> {
                 counters.of(env::FileOperation::create_directory),
             made, state().reads() - reads};
   }
+  /// Leaves out the one read by which every load learns that no source has stored options.
+  Cost cost_of_load(std::vector<LoadSource> sources, const LoadOptions& options) {
+    Cost cost = cost_of([&] { return handle_of(*core_).load(std::move(sources), options); });
+    --cost.state_reads;
+    return cost;
+  }
   Cost cost_of_load(const std::string& text, LoadMode mode) {
-    return cost_of([&] { return handle_of(*core_).load(rows_of(text), keyed(fresh_key(), mode)); });
+    return cost_of_load(rows_of(text), keyed(fresh_key(), mode));
   }
   Cost cost_of_mutation(const std::string& statements) {
     MutateOptions options;
@@ -303,7 +309,7 @@ TEST_P(OperationCounts, OfALoadThatMakesItsBranchAreARecordMore) {
   constexpr std::uint64_t kKeys = 1 + 2;
   constexpr std::uint64_t kRow = 2;
   constexpr std::uint64_t kAncestryIndex = 1;
-  EXPECT_EQ(cost_of([&] { return handle_of(*core_).load(rows_of(item("n", 1)), options); }),
+  EXPECT_EQ(cost_of_load(rows_of(item("n", 1)), options),
             (Cost{2, 2, 0, 0, kKeys + kRow + kAncestryIndex}));
 }
 
@@ -359,8 +365,7 @@ TEST_P(PiecewiseOperationCounts, OfEdgesAreTwoFilesForEachPiece) {
   constexpr std::uint64_t kScan = 1;  // of the unflushed nodes, however many edges there are
   std::vector<LoadSource> sources = rows_of(links(2));
   sources.push_back(LoadSource::from_text("rows", link("a", "old2") + link("a", "old3")));
-  EXPECT_EQ(cost_of([&] { return handle_of(*core_).load(std::move(sources), keyed(fresh_key())); }),
-            (Cost{2, 6, 2, 4, kKey + kScan}));
+  EXPECT_EQ(cost_of_load(std::move(sources), keyed(fresh_key())), (Cost{2, 6, 2, 4, kKey + kScan}));
 }
 
 // The records of one staged change, and a file for each piece.
@@ -370,8 +375,7 @@ TEST_P(PiecewiseOperationCounts, AreAFileForEachPiece) {
   const auto cost_of_two_sources = [&](std::int64_t value, LoadMode mode) {
     std::vector<LoadSource> sources = rows_of(items("m", 2, value));
     sources.push_back(LoadSource::from_text("rows", items("n", 2, value)));
-    return cost_of(
-        [&] { return handle_of(*core_).load(std::move(sources), keyed(fresh_key(), mode)); });
+    return cost_of_load(std::move(sources), keyed(fresh_key(), mode));
   };
   EXPECT_EQ(cost_of_two_sources(0, LoadMode::kAppend), (Cost{2, 4, 2, 2, kKey + kScan}));
   EXPECT_EQ(cost_of_two_sources(7, LoadMode::kMerge), (Cost{2, 4, 2, 2, kKey + kScan}));
