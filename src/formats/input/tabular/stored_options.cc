@@ -127,6 +127,11 @@ std::optional<std::vector<std::string>> names_in_array(std::string_view text) {
   }
 }
 
+/// Such an option only removes the stored one, so that the header is detected again.
+bool is_header_switched_off(const Option& option) {
+  return is_one_of(option.first, {"header", "no_header"}) && option.second == "false";
+}
+
 /// What an option decides. A later option replaces those that decide any of the same.
 std::vector<std::string> subjects_of(const Option& option) {
   const auto& [name, value] = option;
@@ -224,6 +229,7 @@ std::string names_text(std::span<const std::string> names) {
 }
 
 void apply_option(const Option& option, InputOptions& out) {
+  if (is_header_switched_off(option)) return;
   const std::string& name = option.first;
   const std::string& text = option.second;
   visit_plain_options(out, [&](std::string_view own, auto& member, const auto&... words) {
@@ -423,7 +429,9 @@ OptionList StoredOptions::completed(OptionList section) const {
       added.push_back(each);
     }
   }
-  return overlaid(std::move(section), added);
+  section = overlaid(std::move(section), added);
+  std::erase_if(section, is_header_switched_off);
+  return section;
 }
 
 OptionList StoredOptions::new_options() const {
