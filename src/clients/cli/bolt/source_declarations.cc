@@ -11,6 +11,7 @@
 #include "clients/cli/bolt/bolt_client.h"
 #include "formats/json/json.h"
 #include "query/lang/cypher/declaration_text.h"
+#include "storage/schema/bindings.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/parser.h"
 #include "storage/schema/search_annotations.h"
@@ -147,6 +148,18 @@ Result<std::uint64_t> copy_constraints(std::span<const Value::Object> rows, Grap
 Result<std::uint64_t> copy_indexes(std::span<const Value::Object> rows, Graph& graph,
                                    const WriteOptions& write, std::vector<Omission>& omissions) {
   return declare_all_shown("index", rows, graph, write, omissions);
+}
+
+void remove_planned_keys(std::string_view schema, std::vector<Value::Object>& constraints) {
+  const Result<schema::Document> document = schema::parse(schema);
+  if (!document || !document->is_schemaless) return;
+  for (const NamedDeclaration& plan : document->named) {
+    if (!plan.is_plan() || plan.is_edge) continue;
+    const std::string name = schema::key_constraint_name(plan.labels.front());
+    if (std::ranges::count(document->named, name, &NamedDeclaration::name) > 0) continue;
+    std::erase_if(constraints,
+                  [&](const Value::Object& row) { return json::text_in(row, "name") == name; });
+  }
 }
 
 Status copy_load_plans(std::string_view schema, Graph& graph, const WriteOptions& write) {

@@ -28,6 +28,8 @@ Result<std::uint64_t> copy_constraints(std::span<const Value::Object> rows, Grap
 /// Skips the indexes that belong to constraints.
 Result<std::uint64_t> copy_indexes(std::span<const Value::Object> rows, Graph& graph,
                                    const WriteOptions& write, std::vector<Omission>& omissions);
+/// Removes the rows of SHOW CONSTRAINTS for the keys that copy_load_plans() declares.
+void remove_planned_keys(std::string_view schema, std::vector<Value::Object>& constraints);
 /// Declares the load plans in the `.pg` text of a schemaless Braid graph. Cypher does not list
 /// them.
 Status copy_load_plans(std::string_view schema, Graph& graph, const WriteOptions& write);

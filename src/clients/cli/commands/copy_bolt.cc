@@ -41,21 +41,23 @@ base::MarkedText check_copy(const Arguments& arguments) {
 }
 
 /// It has its own connection, because a refusal of the call would end the copy's transaction.
-Status copy_plans(const BoltUrl& url, std::uint32_t timeout_ms, Graph& graph,
-                  const WriteOptions& write) {
+Result<std::string> read_schema_text(const BoltUrl& url, std::uint32_t timeout_ms) {
   BRAID_ASSIGN(BoltClient source, BoltClient::open(url, timeout_ms));
   BRAID_ASSIGN(const auto rows,
                source.all_rows("CALL braid.schema.show() YIELD value RETURN value.schema AS text"));
   BRAID_TRY(source.finish());
   if (rows.empty()) return unexpected_response("a schema without text");
-  return copy_load_plans(json::text_in(rows.front(), "text"), graph, write);
+  return std::string(json::text_in(rows.front(), "text"));
 }
 
 Status copy_database(ops::Call& call, const BoltUrl& url, Graph& graph, Copied& copied) {
   const auto timeout_ms =
       ops::milliseconds_of(call.arguments(), kTimeout).value_or(kDefaultTimeoutMs);
   BRAID_ASSIGN(BoltClient source, BoltClient::open(url, timeout_ms));
-  BRAID_ASSIGN(const auto constraints, source.all_rows("SHOW CONSTRAINTS YIELD *"));
+  BRAID_ASSIGN(auto constraints, source.all_rows("SHOW CONSTRAINTS YIELD *"));
+  const Result<std::string> schema =
+      source.is_braid() ? read_schema_text(url, timeout_ms) : std::string();
+  if (schema) remove_planned_keys(*schema, constraints);
   BRAID_ASSIGN(const auto indexes, source.all_rows("SHOW INDEXES YIELD *"));
   WriteOptions write;
   write.actor = call.arguments().text(ops::kActor);
@@ -65,8 +67,8 @@ Status copy_database(ops::Call& call, const BoltUrl& url, Graph& graph, Copied& 
   BRAID_ASSIGN(copied.rows, copy_source_rows(call, source, graph, write));
   BRAID_ASSIGN(copied.indexes, copy_indexes(indexes, graph, write, copied.omissions));
   if (source.is_braid()) {
-    if (const Status plans = copy_plans(url, timeout_ms, graph, write); !plans)
-      copied.omissions.push_back({"plan", url.printable(), plans.error().message()});
+    const Status plans = schema ? copy_load_plans(*schema, graph, write) : schema.error();
+    if (!plans) copied.omissions.push_back({"plan", url.printable(), plans.error().message()});
     copied.omissions.push_back(
         {"schema", url.printable(),
          "if this Braid graph is typed, the copy lacks its types and annotations, such as @key and "
