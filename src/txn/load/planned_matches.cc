@@ -14,13 +14,12 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/env/cap.h"
-#include "base/util/quoting.h"
 #include "formats/input/tabular/mapping/hints.h"
 #include "storage/table/label_scan.h"
 #include "txn/load/matched_times.h"
+#include "txn/load/matched_type.h"
 #include "txn/load/planned_rows.h"
 #include "txn/load/refresh_load.h"
 #include "txn/load/widened_columns.h"
@@ -45,7 +44,7 @@ class RowMatcher {
     if (row_count_ == 0) return Unit{};
     for (auto& [name, type] : types_) {
       if (type.match.empty()) type.match = type.columns;
-      if (load_.refresh != nullptr) omit_dropped_columns(type);
+      if (load_.refresh != nullptr) type.omit_dropped_columns();
       type.plan = schema::find_plan(load_.plan, name.first, type.label);
     }
     if (load_.mode != table::WriteMode::append) {
@@ -67,7 +66,7 @@ class RowMatcher {
         BRAID_TRY(visit(row, load_.rows.current_file(), &RowMatcher::identify));
       return Unit{};
     }));
-    for (const auto& [name, type] : types_) BRAID_TRY(report(type));
+    for (const auto& [name, type] : types_) BRAID_TRY(checks_.report(type));
     return Unit{};
   }
 
@@ -90,15 +89,7 @@ class RowMatcher {
   /// What is known of the loaded rows of one source that have one key.
   static constexpr std::uint64_t kAreSeveral = 1, kDiffer = 2, kHasUnpaired = 4, kIsKept = 8;
 
-  struct Type {
-    std::string label;
-    std::vector<std::string> match;
-    /// All that its loaded rows state. Empty if it has none.
-    std::vector<std::string> columns = {};
-    std::string file = {};
-    const schema::NamedDeclaration* plan = nullptr;
-    std::uint64_t stored = 0, equal = 0, updated = 0, added = 0;
-  };
+  using Type = MatchedType;
   using Step = Status (RowMatcher::*)(table::RowWrite&, Type&);
 
   Result<bool> find_types() {
@@ -169,18 +160,11 @@ class RowMatcher {
     if (table->has_own_ids && row.id) return Unit{};
     if (step == &RowMatcher::identify) {
       table->has_matched_ids = true;
-      if (is_matched_by_values(*type, row.is_edge)) load_.places[file].has_no_key = true;
+      if (type->is_matched_by_values(row.is_edge)) load_.places[file].has_no_key = true;
     }
     if (type->file.empty()) type->file = table->name;
     file_ = file;
     return (this->*step)(row, *type);
-  }
-
-  /// A table may have gained columns since, and no inferred key has more than four.
-  static bool is_matched_by_values(const Type& type, bool is_edge) {
-    const std::size_t ends = is_edge ? std::size(schema::kPlanEndpoints) : 0;
-    if (type.match.size() >= type.columns.size()) return type.match.size() > ends;
-    return type.match.size() > ends + 4 && schema::find_clause(type.plan, "confirmed") == nullptr;
   }
 
   Status for_each_row(Step step) {
@@ -362,13 +346,13 @@ class RowMatcher {
   /// So that identify() gives no row's exact match to one that matches it only loosely.
   Status pair_matching(table::RowWrite& row, Type& type) {
     BRAID_ASSIGN(const bool is_done, is_paired(row));
-    if (is_done || !widened_.has(*row.type) || missing_column(type)) return Unit{};
+    if (is_done || !widened_.has(*row.type) || type.missing_column()) return Unit{};
     return pair(row, text_of(RowFields(row), type, false), type.updated);
   }
 
   bool has_named_key(const Type& type) const {
     return load_.refresh != nullptr && schema::find_clause(type.plan, "confirmed") != nullptr &&
-           !missing_column(type);
+           !type.missing_column();
   }
 
   std::string match_text_of(const table::RowWrite& row, const Type& type) const {
@@ -422,22 +406,22 @@ class RowMatcher {
     BRAID_ASSIGN(row.id, map_.get_text({{}, std::to_string(row.ordinal), kPaired}));
     const PlannedTable* const file = load_.table_in(load_.rows.current_file());
     const bool confirms = file != nullptr && file->confirms_endpoints;
-    if (row.id) return confirms ? check_confirmed(row, type) : Unit{};
+    if (row.id) return confirms ? checks_.check_confirmed(row, type) : Unit{};
     const RowFields fields(row);
     const std::string text = match_text_of(row, type);
     // Columns that no row has would make all rows match each other.
-    if (!missing_column(type)) {
+    if (!type.missing_column()) {
       BRAID_ASSIGN(row.id, take(row, text));
     }
     if (row.id && is_alone) {
       BRAID_ASSIGN(const auto rival, take(row, text));
       if (rival) row.id.reset();
     }
-    if (!row.id && load_.refresh != nullptr && !missing_column(type)) {
+    if (!row.id && load_.refresh != nullptr && !type.missing_column()) {
       BRAID_ASSIGN(row.id, take(row, second(text)));
     }
     ++(row.id ? type.updated : type.added);
-    if (row.id) return check_confirmed(row, type);
+    if (row.id) return checks_.check_confirmed(row, type);
     if (load_.mode == table::WriteMode::merge && load_.refresh == nullptr && type.stored > 0) {
       BRAID_TRY(check_renamed_column(fields, type));
       BRAID_TRY(check_date_orders(fields, type, text));
@@ -479,60 +463,9 @@ class RowMatcher {
     return std::optional<std::string>();
   }
 
-  /// Whether no source but the file's own has edges of the type.
-  Result<bool> is_only_source(std::size_t file, const Type& type) {
-    if (!load_.sources) return false;
-    BRAID_ASSIGN(const Suppliers all, load_.sources());
-    const StatedInput& stated = load_.places[file].stated;
-    const Source input{.name = stated.source, .readings = {stated.reading}, .types = {type.label}};
-    const std::optional<std::uint64_t> own = find_source(all, input, /*is_refresh=*/false);
-    return std::ranges::none_of(all.by_id, [&](const auto& entry) {
-      return entry.first != own && entry.second.source.types.contains(type.label);
-    });
-  }
-
-  /// That no two edges of one file had the same endpoints does not show that an edge of another
-  /// file is a newer version, and no second payment.
-  Status check_confirmed(const table::RowWrite& row, const Type& type) {
-    const std::size_t file = load_.rows.current_file();
-    if (!row.is_edge || load_.refresh != nullptr || load_.mode == table::WriteMode::overwrite ||
-        !std::ranges::equal(type.match, schema::kPlanEndpoints) ||
-        schema::find_clause(type.plan, "confirmed") != nullptr || cleared_.contains(file))
-      return Unit{};
-    if (load_.table_in(file)->confirms_endpoints) {
-      load_.confirmed_edges.insert(type.label);
-      return Unit{};
-    }
-    BRAID_ASSIGN(const auto stored, image_.row(row.type->id, *row.id));
-    bool loses_value = false;
-    const auto compare = [&](const std::string& name, const Value& value) {
-      const Value* const given = RowFields(row).find(name);
-      loses_value = loses_value || (given != nullptr && key_text_of(given) != key_text_of(&value));
-    };
-    if (stored) RowFields(*row.type, stored->row).for_each_value(compare);
-    if (!loses_value) return Unit{};
-    BRAID_ASSIGN(const bool is_own, is_only_source(file, type));
-    cleared_.insert(file);
-    if (is_own) return Unit{};
-    const auto column_of = [&](const char* word, const char* usual) {
-      const auto arguments = schema::arguments_of(type.plan, word);
-      return arguments.empty() ? usual : arguments.front();
-    };
-    return Error(ErrorCode::key_conflict,
-                 fmt::format("a row would overwrite a {} edge of another source, with which it "
-                             "shares only its endpoints",
-                             type.label))
-        .with("file", load_.table_in(file)->name)
-        .with("remedy",
-              fmt::format("use <mode append> for further edges; if two nodes have only one such "
-                          "edge, confirm that once with <id_column '{}'>"_refs,
-                          base::hint_name(column_of("from", "from") + ',' + column_of("to", "to"),
-                                          "FROM,TO")));
-  }
-
   /// Fails if the row has a stored version, were one of its columns the one that it lacks.
   Status check_renamed_column(const RowFields& row, const Type& type) {
-    const std::optional<std::string> missing = missing_column(type);
+    const std::optional<std::string> missing = type.missing_column();
     if (!missing) return Unit{};
     for (const std::string& name : type.columns) {
       if (std::ranges::count(type.match, name) > 0 || key_text_of(row.find(name)).empty()) continue;
@@ -568,41 +501,6 @@ class RowMatcher {
     return Unit{};
   }
 
-  /// A table that is matched by many columns keeps its rows when it loses a few.
-  static void omit_dropped_columns(Type& type) {
-    std::vector<std::string> kept = type.match;
-    std::erase_if(
-        kept, [&](const std::string& name) { return std::ranges::count(type.columns, name) == 0; });
-    if (4 * kept.size() >= 3 * type.match.size()) type.match = std::move(kept);
-  }
-
-  static std::optional<std::string> missing_column(const Type& type) {
-    for (const std::string& name : type.match) {
-      if (std::ranges::count(type.columns, name) == 0) return name;
-    }
-    return std::nullopt;
-  }
-
-  Status report(const Type& type) {
-    if (load_.mode == table::WriteMode::overwrite || load_.refresh != nullptr) return Unit{};
-    if (type.updated > 0 && type.added >= type.equal) {
-      return load_.warn({"matched_rows",
-                         fmt::format("{} of the rows update a stored {} with the same {}; if they "
-                                     "are further rows, they need <mode append>"_refs,
-                                     type.updated, type.label, fmt::join(type.match, ", ")),
-                         type.file});
-    }
-    const bool has_values = type.match.back() != schema::kPlanEndpoints[1];
-    if (!has_values || (type.columns.size() > type.match.size() && !missing_column(type)) ||
-        type.added == 0 || type.equal == 0 || type.stored == type.equal)
-      return Unit{};
-    return load_.warn({"matched_rows",
-                       fmt::format("{} has no key, so a changed row is added beside its earlier "
-                                   "version; <mode overwrite> replaces the table"_refs,
-                                   type.label),
-                       type.file});
-  }
-
   PlannedRows& load_;
   const table::Image& image_;
   const WidenedColumns& widened_;
@@ -617,8 +515,7 @@ class RowMatcher {
   /// The file of the row that is visited.
   std::size_t file_ = 0;
   std::optional<table::PatternIds> patterns_;
-  /// The files that may update edges by their endpoints.
-  std::set<std::size_t> cleared_;
+  MatchChecks checks_{load_, image_};
   /// Only of a refresh: the labels without a plan, and the files of Braid's own records.
   std::set<std::string> labels_;
   std::map<std::size_t, PlannedTable> records_;
