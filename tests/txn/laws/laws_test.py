@@ -10,6 +10,7 @@ import random
 import subprocess
 import unittest
 
+import copy_steps
 import steps
 from excuses import EXCUSED
 from laws import RESTRICTED, holders, seen_by
@@ -19,7 +20,7 @@ from tiers import sized
 from world import World
 
 CHOSEN = os.environ.get("BRAID_LAW_SEEDS")
-OPENING = [steps.add_documents, steps.refresh, steps.fork, steps.work_in_clone]
+OPENING = [steps.add_documents, steps.refresh, steps.fork, copy_steps.work_in_clone]
 
 
 def seeds(first, count):
