@@ -57,10 +57,17 @@ Status IdentityJoins::join_hashed_edges(const MergedTable& table, Renames& renam
   const auto& references = image(yielding_).schema().bindings().references();
   const auto is_in_table = [&](const schema::Reference& each) { return each.table->id == stored; };
   if (std::ranges::none_of(references, is_in_table)) return Unit{};
+  // A large merge reads the edges with derived ids only if the other side may have their twins.
+  bool may_have_twins = !sides_.history.is_large;
+  if (!may_have_twins && table.slot().types[opposite(yielding_)]) {
+    BRAID_TRY(visit_changed(opposite(yielding_), table, [&](const std::string& id) -> Status {
+      may_have_twins = may_have_twins || is_hashed_edge_id(id);
+      return Unit{};
+    }));
+  }
   return visit_changed(yielding_, table, [&](const std::string& id) -> Status {
-    // A large merge reads no other edges for this.
     const bool is_hashed = is_hashed_edge_id(id);
-    if (!is_hashed && (sides_.history.is_large || !columnar::DerivedId::parse(id))) return Unit{};
+    if (!is_hashed && (!may_have_twins || !columnar::DerivedId::parse(id))) return Unit{};
     BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(id));
     BRAID_ASSIGN(const MaybeRow own, row(yielding_, table, id));
     const auto has_edge = [&](const schema::Reference& each) {

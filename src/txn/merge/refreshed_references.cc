@@ -11,6 +11,7 @@
 #include "storage/table/foreign_keys.h"
 #include "storage/table/named_constraints.h"
 #include "txn/commit/clone_state.h"
+#include "txn/merge/lost_references.h"
 #include "txn/merge/new_rows.h"
 #include "txn/merge/schemaless_columns.h"
 #include "txn/write/working_memory.h"
@@ -32,17 +33,6 @@ Cell cell_of_column(const schema::Reference& reference) {
 
 table::RowFields fields_of_owner(const schema::Reference& reference, const table::RowImage& row) {
   return {*reference.owner->type, row};
-}
-
-/// A missing row has no value in the column.
-bool have_same_column(const schema::Reference& reference, const MaybeRow& one,
-                      const MaybeRow& other) {
-  return std::ranges::all_of(reference.column.key, [&](const std::string& name) {
-    const auto text_in = [&](const MaybeRow& row) {
-      return table::key_text_of(row ? fields_of_owner(reference, *row).find(name) : nullptr);
-    };
-    return text_in(one) == text_in(other);
-  });
 }
 
 bool holds_list(const schema::Reference& reference, const table::RowImage& row) {

@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "storage/table/foreign_keys.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/diff.h"
 #include "txn/merge/bound_draft.h"
@@ -16,6 +15,7 @@
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/hidden_changes.h"
 #include "txn/merge/identity_joins.h"
+#include "txn/merge/lost_references.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/refreshed_references.h"
 #include "txn/merge/replacements.h"
@@ -201,8 +201,9 @@ class ThreeWay {
       BRAID_TRY(correction_->apply(sides, !affected_.empty(), draft, conflicts));
     if (!history_.replay) BRAID_TRY(resolve_hidden_changes(sides, draft, conflicts));
     BRAID_TRY(resolve_clashes(sides, draft, conflicts));
-    BRAID_TRY(references != nullptr ? references->apply(draft)
-                                    : follow_resolved_columns(sides, draft, conflicts));
+    if (references != nullptr) BRAID_TRY(references->apply(draft));
+    if (references == nullptr && !conflicts.empty())
+      BRAID_TRY(drop_edges_of_lost_values(sides, sight_, draft));
     if (history_.is_merge()) BRAID_TRY(resolve_replacements(disputes));
     std::set<RowId> kept_nodes;
     LostWrites lost;
@@ -229,52 +230,6 @@ class ThreeWay {
     std::ranges::move(footprints, std::back_inserter(out.marks));
     BRAID_ASSIGN(out.predicates, predicates_of_source(sides));
     return std::optional<Deadlock>();
-  }
-
-  /// A resolution that discards one side's value of a foreign key also discards the edges that this
-  /// side has added for that value. The row would otherwise have the edges of both values.
-  Status follow_resolved_columns(const CorrectedSides& sides, Draft& draft,
-                                 Conflicts& conflicts) const {
-    for (const auto& [index, nodes] : conflicts.tables()) {
-      const MergeConflict& conflict = conflicts.at(index);
-      if (!conflict.resolution) continue;
-      for (const schema::Reference& each : draft.schema().bindings().references()) {
-        if (each.owner->type->id != nodes ||
-            std::ranges::count(each.column.key, conflict.property) == 0)
-          continue;
-        for (const Side side : {kOurs, kTheirs})
-          BRAID_TRY(drop_edges_of_value(sides, each, conflict.row, side, draft));
-      }
-    }
-    return Unit{};
-  }
-
-  Status drop_edges_of_value(const CorrectedSides& sides, const schema::Reference& reference,
-                             const std::string& owner, Side side, Draft& draft) const {
-    const schema::NodeType& type = *reference.owner->type;
-    const MergedTable& edges = sides.tables.at(reference.table->id);
-    BRAID_ASSIGN(const MaybeRow own, sides.tables.at(type.id).row(side, owner, {}));
-    BRAID_ASSIGN(const MaybeRow merged, draft.peek(type.id, owner));
-    if (!own || !merged || !table::RowFields(type, *own).has_label(reference.owner->label))
-      return Unit{};
-    const auto lost = table::possible_keys(reference, table::RowFields(type, *own));
-    const auto kept = table::possible_keys(reference, table::RowFields(type, *merged));
-    BRAID_ASSIGN(const auto ids, edges.edges_at(side, owner, table::direction_of(reference)));
-    for (const std::string& id : ids) {
-      BRAID_ASSIGN(const Sides<MaybeRow> rows, edges.rows(id));
-      if (!rows[side] || rows[kBase] || rows[opposite(side)] ||
-          !table::is_edge_of(reference, *rows[side]))
-        continue;
-      BRAID_ASSIGN(const MaybeRow target,
-                   sides.tables.at(reference.target->type->id)
-                       .row(side, table::target_of(reference, *rows[side]), {}));
-      const std::string key = target ? table::referred_key(reference, *target) : "";
-      if (std::ranges::count(lost, key) == 0 || std::ranges::count(kept, key) > 0) continue;
-      BRAID_TRY(sight_.require(edges, id));
-      BRAID_ASSIGN(Draft::Row* const row, draft.row(reference.table->id, id));
-      row->after.reset();
-    }
-    return Unit{};
   }
 
   /// `bulk` is null for a merge in `draft`. A proposer's update gets the totals of visible rows.

@@ -150,6 +150,19 @@ class LaterLoads(PlanCase):
             graph.merge("two", strategy="theirs")
             self.assertEqual(self.rows(BUYERS), [(11, "Ann"), (12, "Bob"), (13, "Bob")])
 
+    @extended
+    def test_each_of_many_resolved_rows_keeps_one_edge(self):
+        self.start(branches=())
+        graph, count = self.graph, 10_050
+        self.load(SHOP, infer=True)
+        for name, key in ("one", 1), ("two", 2):
+            rows = " ".join(f"{n},{key}" for n in range(100, 100 + count))
+            self.load({"orders": "id,customer_id " + rows}, graph.create_branch(name))
+        graph.merge("one")
+        graph.merge("two", strategy="theirs")
+        self.assertEqual(self.rows("MATCH (o:Order)-->(c) WHERE o.id >= 100 RETURN c.id, count(*)"),
+                         [(2, count)])
+
     def test_two_branches_give_one_key_to_different_labels(self):
         for graph in self.graphs(SHOP):
             self.load({"orders": "id,customer_id 13,1"}, graph.create_branch("one"))
