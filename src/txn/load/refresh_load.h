@@ -141,6 +141,8 @@ class RefreshLoad {
   /// Gives the cells that a source has not changed the values that others have set since. It fails
   /// with `key_conflict` if two sources have changed a cell in different ways.
   Status keep_changes_of_others(PlannedRows& load, const table::Image& image);
+  /// Gives a number that only changes its type the stored one, where the target has edited it.
+  Status keep_equal_numbers(PlannedRows& load, const table::Image& image) const;
   Status judge(PlannedRows& load, const std::vector<Doubt>& doubts);
   /// Adds rows that come from no input.
   Status add_own_rows(PlannedRows& load, load::BlockBuilder rows);

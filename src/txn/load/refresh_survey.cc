@@ -591,7 +591,8 @@ class RefreshLoad::Survey {
 Status RefreshLoad::survey(PlannedRows& load, const table::Image& image) {
   BRAID_TRY(load.limits.progress.begin("comparing"));
   BRAID_TRY(keep_changes_of_others(load, image));
-  return Survey(*this, load, image).run();
+  BRAID_TRY(Survey(*this, load, image).run());
+  return keep_equal_numbers(load, image);
 }
 
 }  // namespace braid::write

@@ -55,6 +55,7 @@ WAYS = {
     "MERGE": f"MERGE (:Order {ROW}) MERGE (:Order {ROW})",
     "MERGE of rows": f"UNWIND [1, 2, 3] AS i MERGE (:Order {ROW})",
     "dynamic MERGE": f"UNWIND [1, 2] AS i MERGE (:$('Order') {ROW})",
+    "computed labels": f"WITH *, ['Order', 'New'] AS l MERGE (:$(l) {ROW}) MERGE (:$(l) {ROW})",
     "ON CREATE": "MERGE (n:Order {id: k}) ON CREATE SET n += p",
     "SET": NEW + "SET " + ", ".join(f"n.{name} = p.{name}" for name in COLUMNS),
     "SET =": NEW + "SET n = p {.*, id: k}",
@@ -162,9 +163,10 @@ class EveryWay(OrdersCase):
 
     def test_a_load_of_json_stores_the_same(self):
         self.load("Order", json.dumps([GIVEN | {"id": 3}]), ".json", infer=False)
-        for name, (_, given, stored) in COLUMNS.items():
-            if not isinstance(given, int | float):
-                self.assertEqual(self.stored(name, "(o:Order {id: 3})"), [repr(stored)])
+        self.load("Order", json.dumps(GIVEN | {"id": 4.0}), ".jsonl", infer=False)
+        for key in (3, 4):
+            for name, stored in (STORED | {"id": repr(key)}).items():
+                self.assertEqual(self.stored(name, f"(o:Order {{id: {key}}})"), [stored])
 
 
 class LoadedColumn(OrdersCase):
@@ -214,6 +216,29 @@ class LoadedColumn(OrdersCase):
             self.graph.execute("MERGE (:Order {day: toString('unknown')})")
         self.assertEqual(sorted(self.stored("day", "(o:Order)")),
                          ["'2026-05-01'", "'unknown'", repr(dt.date(2026, 1, 31))])
+
+    def test_merge_refuses_to_repeat_a_row_that_holds_another_spelling(self):
+        self.set("o.count = toString(3), o.day = toString('31.05.2026')")
+        for name, text in [("count", "3"), ("day", "31.05.2026")]:
+            for merge in (f"MERGE (:Order {{{name}: $v}})",
+                          f"CALL apoc.merge.node(['Order'], {{{name}: $v}})"):
+                error = self.fails(braid.TypeCheckError, self.graph.execute, merge, {"v": text})
+                self.assertIn(f"SET n.{name} = n.{name}", error.details["remedy"])
+            self.set(f"o.{name} = o.{name}")
+            self.graph.execute(f"MERGE (:Order {{{name}: $v}})", {"v": text})
+        self.assertEqual(self.stored("id", "(o:Order)"), ["1", "2"])
+
+    def test_a_refresh_keeps_a_correction_of_a_number_that_only_changes_its_type(self):
+        path = self.path.with_name("items.json")
+        path.write_text(json.dumps([{"id": n, "size": 2, "all": [1]} for n in (1, 2, 3)]))
+        self.graph.load(path, infer=True)
+        self.graph.execute("MATCH (n:Item {id: 1}) SET n.size = 5, n.all = [7]")
+        self.graph.execute("MATCH (n:Item {id: 2}) DELETE n")
+        self.graph.apply_schema(self.graph.schema().replace("(size, long)", "(size, double)")
+                                .replace("long[]", "double[]"))
+        self.graph.refresh("items")
+        self.assertEqual(self.stored("size", "(o:Item)"), ["5", "2.0"])
+        self.assertEqual(self.stored("all", "(o:Item)"), ["[7]", "[1.0]"])
 
     def test_a_key_that_is_text_names_the_same_row(self):
         self.graph.execute("MERGE (o:Order {id: '1'}) SET o.name = 'Bo'")

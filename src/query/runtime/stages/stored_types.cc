@@ -162,6 +162,18 @@ Result<index::RowCensus::Pointer> census_of(ReadContext& context, bool is_edge,
       exec::DerivedViews::row_census(image, table, label, inside));
 }
 
+Result<KindTree> stored_kinds(ReadContext& context, const StoredTypes::Property& property) {
+  KindTree tree;
+  for (const std::string& label : property.labels) {
+    BRAID_ASSIGN(const auto census, census_of(context, property.is_edge, label, {}));
+    for (const auto& [labels, group] : census->groups) {
+      const auto shapes = group.properties.find(property.name);
+      if (shapes != group.properties.end()) tree.add(shapes->second);
+    }
+  }
+  return tree;
+}
+
 /// The model from a census that reads the values, and not only their shapes.
 Result<Value> model_of_values(ReadContext& context, const StoredTypes::Property& property) {
   KindTree tree;
@@ -221,15 +233,26 @@ Result<std::optional<Value>> StoredTypes::find_witness(const Property& property)
 }
 
 Result<Value> StoredTypes::common_model(const Property& property) {
-  KindTree tree;
-  for (const std::string& label : property.labels) {
-    BRAID_ASSIGN(const auto census, census_of(context_, property.is_edge, label, {}));
-    for (const auto& [labels, group] : census->groups) {
-      const auto shapes = group.properties.find(property.name);
-      if (shapes != group.properties.end()) tree.add(shapes->second);
-    }
-  }
+  BRAID_ASSIGN(const KindTree tree, stored_kinds(context_, property));
   return tree.is_nested() ? model_of_values(context_, property) : tree.model();
+}
+
+Result<bool> StoredTypes::has_text(const Property& property, std::string_view text) {
+  auto known = has_texts_.find(property);
+  if (known == has_texts_.end()) {
+    BRAID_ASSIGN(const KindTree tree, stored_kinds(context_, property));
+    known = has_texts_.emplace(property, tree.kinds.contains(ValueKind::kString)).first;
+  }
+  if (!known->second) return false;
+  bool is_found = false;
+  index::Lookup by_value{};
+  by_value.equal = {Value(std::string(text))};
+  BRAID_TRY(visit_stored(context_, {property.is_edge, {property.labels.front()}, property.name},
+                         std::move(by_value), [&](const Datum& value) {
+                           is_found = value.is(Type::string) && value.text() == text;
+                           return is_found;
+                         }));
+  return is_found;
 }
 
 Result<Value> StoredTypes::model_for(const Property& property, const Datum& value,

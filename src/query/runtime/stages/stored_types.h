@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/value/restored_type.h"
@@ -35,6 +36,8 @@ class StoredTypes {
   /// stored values have in that place, and is null if they differ. A model that could not change
   /// the value may be null too.
   Result<Value> model_for(const Property& property, const Datum& value, columnar::Restoring how);
+  /// Whether a row with the first of the labels holds exactly this text.
+  Result<bool> has_text(const Property& property, std::string_view text);
 
  private:
   struct Known {
@@ -48,6 +51,8 @@ class StoredTypes {
 
   ReadContext& context_;
   std::map<Property, Known> known_;
+  /// Whether the property has any text.
+  std::map<Property, bool> has_texts_;
   datum::Reservation memory_;
 };
 

@@ -181,6 +181,29 @@ Result<Datum> TypeKeeper::keep(const Origin& origin, Element element, std::strin
   return restore(origin, element, name, std::move(value));
 }
 
+Status TypeKeeper::refuse_stored_text(const Column& column, const Datum& given,
+                                      const Datum& sought) {
+  if (!given.is(Type::string) || sought.is(Type::string)) return Unit{};
+  if (column.word.starts_with("date")) {  // the pattern finds ISO 8601 text too
+    BRAID_ASSIGN(const Value model, datum::to_value(sought, {}));
+    const auto time = columnar::restore_type(std::string(given.text()), model, {Notation::kLoad});
+    if (time && columnar::is_same_type(*time, model)) return Unit{};
+  }
+  const std::string& label = column.plan->labels.front();
+  const std::string name(column.name);
+  BRAID_ASSIGN(const bool is_stored,
+               stored_types_.has_text({column.plan->is_edge, {label}, name}, given.text()));
+  if (!is_stored) return Unit{};
+  return datum::fault("TypeError", "InvalidPropertyType",
+                      fmt::format("MERGE looks for a {} in the loaded column {}.{}, but a row "
+                                  "holds this value as text",
+                                  name_of(sought.type()), label, name))
+      .with("field", name)
+      .with("remedy", fmt::format("convert the stored values with SET n.{0} = n.{0}, or look for "
+                                  "the text with toString()",
+                                  name));
+}
+
 Result<Datum> TypeKeeper::keep_in_pattern(const Origin& origin, Element created,
                                           std::string_view name, const Datum& value) {
   if (!context_.graph.schema().is_schemaless()) return value;
@@ -188,6 +211,7 @@ Result<Datum> TypeKeeper::keep_in_pattern(const Origin& origin, Element created,
   Datum sought = value;
   if (column != nullptr) {
     BRAID_ASSIGN(sought, convert(origin, created, name, value));
+    BRAID_TRY(refuse_stored_text(*column, value, sought));
   }
   if (!notation_of(origin) && column != nullptr) return sought;
   BRAID_ASSIGN(Datum kept, keep(origin, created, name, value));

@@ -64,6 +64,8 @@ class TypeKeeper {
                         const Datum& value);
   Result<Datum> keep_in_column(const Origin& origin, const Column& column, Element element,
                                const Datum& value);
+  /// Fails if a MERGE may have missed its row, because that holds the text before its conversion.
+  Status refuse_stored_text(const Column& column, const Datum& given, const Datum& sought);
   /// For a property that is no loaded column.
   Result<Datum> restore(const Origin& origin, Element element, std::string_view name, Datum value);
   /// Records whether set_labels() must leave the assigned value as it is.

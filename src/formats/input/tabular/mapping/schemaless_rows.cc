@@ -29,16 +29,29 @@
 namespace braid::tabular {
 namespace {
 
-/// In pandas, integers become floats when one of them is missing.
+/// Gives a whole number the type of its column, and leaves any other value as it is. JSON has one
+/// kind of number, and in pandas, integers become floats when one of them is missing.
 Value in_planned_type(const Value& number, const std::optional<columnar::PropertyType>& type) {
   constexpr double kExactMax = 9e15;
-  if (!type) return number;
+  if (!type || !(number.is<double>() || number.is<std::int64_t>())) return number;
   const double real =
       number.is<double>() ? *number.as<double>() : static_cast<double>(*number.as<std::int64_t>());
   if (std::abs(real) > kExactMax || std::trunc(real) != real || (real == 0 && std::signbit(real)))
     return number;
   if (type->kind == columnar::ScalarKind::i64) return static_cast<std::int64_t>(real);
   return type->kind == columnar::ScalarKind::f64 ? Value(real) : number;
+}
+
+/// Applies in_planned_type() to a number, or in a column of lists to the elements of a list.
+void convert_numbers(const std::optional<columnar::PropertyType>& type, Value& value) {
+  if (!type || !columnar::is_numeric(type->kind)) return;
+  if (type->shape == columnar::Shape::scalar) {
+    value = in_planned_type(value, type);
+  } else if (const auto* const given = value.as<Value::List>()) {
+    Value::List list = *given;
+    for (Value& each : list) each = in_planned_type(each, type);
+    value = std::move(list);
+  }
 }
 
 class SchemalessRows {
@@ -347,6 +360,7 @@ class SchemalessRows {
     columnar::PropertyType type;
     type.kind = is_float ? columnar::ScalarKind::f64 : columnar::ScalarKind::json;
     Problem problem = read_as(column, type, out);
+    if (!problem && table_.converted.contains(column)) convert_numbers(table_.types[column], out);
     const auto& declared = columns_[column].type;
     if (problem || !out.is<double>() || !declared || declared->kind != columnar::ScalarKind::string)
       return problem;
