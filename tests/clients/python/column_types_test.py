@@ -240,6 +240,19 @@ class LoadedColumn(OrdersCase):
         self.assertEqual(self.stored("size", "(o:Item)"), ["5", "2.0"])
         self.assertEqual(self.stored("all", "(o:Item)"), ["[7]", "[1.0]"])
 
+    def test_the_times_of_a_frame_make_columns_of_their_type(self):
+        times = pd.to_datetime(pd.Series(["2026-01-05 10:00", "2026-01-06 11:00"]))
+        self.graph.load({"Pay": pd.DataFrame({"id": [1, 2], "day": times.dt.date, "local": times,
+                                              "utc": times.dt.tz_localize("UTC")})})
+        values = {"day": "2026-05-01", "time": "2026-05-01T10:00:00"}
+        self.graph.execute("MATCH (o:Pay {id: 1}) SET o.day = $day, o.local = $time, o.utc = $time",
+                           values)
+        for _ in range(2):
+            self.graph.execute("MERGE (:Pay {id: 3, day: $day, local: $time, utc: $time})", values)
+        local = dt.datetime(2026, 5, 1, 10)
+        for name, stored in [("day", MAY), ("local", local), ("utc", local.replace(tzinfo=dt.UTC))]:
+            self.assertEqual(self.stored(name, "(o:Pay) WHERE o.id <> 2"), [repr(stored)] * 2)
+
     def test_a_key_that_is_text_names_the_same_row(self):
         self.graph.execute("MERGE (o:Order {id: '1'}) SET o.name = 'Bo'")
         self.assertEqual(self.stored("name"), ["'Bo'"])

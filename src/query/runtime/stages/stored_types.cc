@@ -255,8 +255,7 @@ Result<bool> StoredTypes::has_text(const Property& property, std::string_view te
   return is_found;
 }
 
-Result<Value> StoredTypes::model_for(const Property& property, const Datum& value,
-                                     columnar::Restoring how) {
+Result<StoredTypes::Known*> StoredTypes::known_of(const Property& property) {
   constexpr std::uint64_t kEntryBytes = 256;
   auto known = known_.find(property);
   if (known == known_.end()) {
@@ -264,7 +263,22 @@ Result<Value> StoredTypes::model_for(const Property& property, const Datum& valu
     BRAID_TRY(memory_.grow(kEntryBytes + property.name.size()));
     known = known_.emplace(property, Known{std::move(witness)}).first;
   }
-  auto& [witness, model] = known->second;
+  return &known->second;
+}
+
+Result<bool> StoredTypes::has_only_local_times(const Property& property) {
+  BRAID_ASSIGN(Known* const known, known_of(property));
+  if (!known->witness || known->witness->tag() != Value::Tag::kLocalDateTime) return false;
+  if (!known->model) {
+    BRAID_ASSIGN(known->model, common_model(property));
+  }
+  return known->model && known->model->tag() == Value::Tag::kLocalDateTime;
+}
+
+Result<Value> StoredTypes::model_for(const Property& property, const Datum& value,
+                                     columnar::Restoring how) {
+  BRAID_ASSIGN(Known* const known, known_of(property));
+  auto& [witness, model] = *known;
   if (!model) {
     if (!witness || is_left_by(value, *witness, how)) return Value();
     BRAID_ASSIGN(model, common_model(property));

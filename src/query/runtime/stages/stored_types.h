@@ -36,6 +36,8 @@ class StoredTypes {
   /// stored values have in that place, and is null if they differ. A model that could not change
   /// the value may be null too.
   Result<Value> model_for(const Property& property, const Datum& value, columnar::Restoring how);
+  /// Whether there are values, and all are datetimes without a zone.
+  Result<bool> has_only_local_times(const Property& property);
   /// Whether a row with the first of the labels holds exactly this text.
   Result<bool> has_text(const Property& property, std::string_view text);
 
@@ -46,6 +48,7 @@ class StoredTypes {
     std::optional<Value> model = {};
   };
 
+  Result<Known*> known_of(const Property& property);
   Result<std::optional<Value>> find_witness(const Property& property);
   Result<Value> common_model(const Property& property);
 

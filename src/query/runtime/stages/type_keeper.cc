@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/value/document.h"
+#include "query/datum/temporal.h"
 
 namespace braid::runtime {
 namespace {
@@ -95,7 +96,15 @@ Result<Datum> TypeKeeper::convert(const Origin& origin, Element element, std::st
                                   const Datum& value) {
   BRAID_TRY(context_.budget.step(1 + (value.total_bytes() / sizeof(Datum))));
   BRAID_ASSIGN(const auto labels, context_.graph.labels(element));
-  return columns_.convert(is_edge(element), labels, name, value, origin.stated.get());
+  BRAID_ASSIGN(Datum converted,
+               columns_.convert(is_edge(element), labels, name, value, origin.stated.get()));
+  if (!value.is(Type::string) || !converted.is(Type::date_time)) return converted;
+  // The timestamps of a frame often have no zone.
+  const Column* const column = columns_.find(is_edge(element), labels, name);
+  BRAID_ASSIGN(const bool is_local,
+               stored_types_.has_only_local_times(
+                   {is_edge(element), {column->plan->labels.front()}, std::string(name)}));
+  return is_local ? datum::assuming_utc(converted, Type::local_date_time) : converted;
 }
 
 Datum TypeKeeper::in_column(const Origin& origin, const std::vector<std::string>& labels,

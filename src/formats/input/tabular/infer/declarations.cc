@@ -36,6 +36,8 @@ std::string type_word_of(const ColumnSurvey& column) {
   if (!word.empty()) return word;
   if (column.profile.is_blank() || type.shape != columnar::Shape::scalar) return "any";
   if (columnar::is_numeric(type.kind)) return columnar::is_integer(type.kind) ? "long" : "double";
+  if (type.kind == columnar::ScalarKind::date) return "date";
+  if (type.kind == columnar::ScalarKind::date_time) return "datetime";
   return column.is_text() ? "string" : "any";
 }
 
