@@ -48,12 +48,13 @@ endif()
 function(braid_add_precompiled_header header)
   set(library braid_${header}_header)
   set(source ${PROJECT_BINARY_DIR}/units/empty.cc)
-  file(CONFIGURE OUTPUT ${source} CONTENT "")
+  # Its object has the header's functions. It includes nothing, so ccache would never see a change.
+  file(CONFIGURE OUTPUT ${source} CONTENT "// ccache:disable\n")
   add_library(${library} STATIC EXCLUDE_FROM_ALL ${source})
   list(TRANSFORM braid_includes_${header} REPLACE ".+" "<\\0>" OUTPUT_VARIABLE includes)
   target_precompile_headers(${library} PRIVATE ${includes})
   # The compiled header holds the clone's path, so ccache hashes this file in its place. It still
-  # hashes each file that the header includes, because the preprocessor reads them for every unit.
+  # hashes each file that a unit includes itself.
   file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${library}.dir/cmake_pch.hxx.pch.sum
     CONTENT "${header}\n")
   # Without a time stamp, ccache can reuse the header.
