@@ -47,9 +47,10 @@ endif()
 
 function(braid_add_precompiled_header header)
   set(library braid_${header}_header)
-  set(source ${PROJECT_BINARY_DIR}/units/empty.cc)
-  # Its object has the header's functions. It includes nothing, so ccache would never see a change.
-  file(CONFIGURE OUTPUT ${source} CONTENT "// ccache:disable\n")
+  # The source includes the header's files again, so that ccache sees when they change.
+  set(source ${PROJECT_BINARY_DIR}/units/${library}.cc)
+  list(JOIN braid_includes_${header} ">\n#include <" lines)
+  file(CONFIGURE OUTPUT ${source} CONTENT "#include <${lines}>\n")
   add_library(${library} STATIC EXCLUDE_FROM_ALL ${source})
   list(TRANSFORM braid_includes_${header} REPLACE ".+" "<\\0>" OUTPUT_VARIABLE includes)
   target_precompile_headers(${library} PRIVATE ${includes})
