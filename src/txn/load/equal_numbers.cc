@@ -48,7 +48,10 @@ Status keep_numbers_of(table::RowWrite& row, const table::Image& source,
 Status RefreshLoad::keep_equal_numbers(PlannedRows& load, const table::Image& image) const {
   if (!image.schema().is_schemaless()) return Unit{};
   return load.rows.rewrite(SIZE_MAX, [&](std::span<table::RowWrite> group) -> Status {
-    for (table::RowWrite& row : group) BRAID_TRY(keep_numbers_of(row, image, target_));
+    for (table::RowWrite& row : group) {
+      // If bad rows are skipped, the unchanged rows count as rejected.
+      if (!load.bad_rows.is_rejected(row.ordinal)) BRAID_TRY(keep_numbers_of(row, image, target_));
+    }
     return load.limits.go_on();
   });
 }
